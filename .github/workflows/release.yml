@@ -1,5 +1,5 @@
 # Builds and signs a release when a tag such as v1.2.3 is pushed, with the same command as on any machine (CONTRIBUTING.md).
-# Started by hand, it builds everything and publishes nothing.
+# When started manually, it builds everything and publishes nothing.
 name: release
 on:
   push:

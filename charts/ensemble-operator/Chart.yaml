@@ -9,7 +9,7 @@ keywords: [zookeeper, coordination, consensus, configuration, operator]
 maintainers:
   - name: Ensemble contributors
 annotations:
-  # Fields of Artifact Hub.
+  # Artifact Hub metadata.
   artifacthub.io/category: database
   artifacthub.io/license: Apache-2.0
   artifacthub.io/operator: "true"

@@ -9,6 +9,6 @@ keywords: [zookeeper, coordination, consensus, configuration]
 maintainers:
   - name: Ensemble contributors
 annotations:
-  # Fields of Artifact Hub.
+  # Artifact Hub metadata.
   artifacthub.io/category: database
   artifacthub.io/license: Apache-2.0

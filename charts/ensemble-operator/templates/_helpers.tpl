@@ -23,7 +23,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 
-{{/* What the operator may do where its Ensembles are. */}}
+{{/* The operator's permissions in the namespaces that it watches. */}}
 {{- define "ensemble-operator.rules" -}}
 - apiGroups: [ensemble.dev]
   resources: [ensembles, ensemblerecoveries, ensemblebackups, ensemblebackupschedules, ensemblemigrations, ensembleznodes]
@@ -91,7 +91,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
   verbs: [list, create]
 {{- end }}
 
-{{/* What it may do in its own namespace. */}}
+{{/* The operator's permissions in its own namespace. */}}
 {{- define "ensemble-operator.own-rules" -}}
 - apiGroups: [coordination.k8s.io]
   resources: [leases]

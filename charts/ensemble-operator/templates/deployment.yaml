@@ -104,7 +104,7 @@ spec:
         {{- with .Values.tolerations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-        {{- /* Kubernetes' own default is 300 s, for which nobody would look after the ensembles once the operator's node is lost. */}}
+        {{- /* With Kubernetes' default of 300 s, the ensembles would be unmanaged for that long after the operator's node is lost. */}}
         {{- range list "node.kubernetes.io/not-ready" "node.kubernetes.io/unreachable" }}
         {{- $given := false }}
         {{- $key := . }}

@@ -13,7 +13,7 @@ import (
 )
 
 // Connect connects to the hosts in the first argument, after checking that there is a second one.
-// onEvent is told about changes of the connection, and must not block.
+// onEvent is called on connection state changes, and must not block.
 func Connect(second string, onEvent func(zk.Event)) *zk.Conn {
 	if len(os.Args) != 3 {
 		log.Fatalf("expected the arguments: HOSTS %s", second)

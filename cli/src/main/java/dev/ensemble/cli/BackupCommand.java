@@ -13,9 +13,9 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// `kubectl ensemble backup`: creates an EnsembleBackup and waits until it has ended.
+/// `kubectl ensemble backup`: creates an EnsembleBackup and waits for it to finish.
 final class BackupCommand {
-    /// Exit code for a backup that failed or did not end in time.
+    /// Exit code for a backup that failed or timed out.
     private static final int NOT_COMPLETE = 3;
 
     private final KubernetesClient client;

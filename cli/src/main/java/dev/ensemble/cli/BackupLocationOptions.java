@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
-/// Options for the location of backups: a volume claim or a bucket.
+/// Options for the location of backups: a PVC or a bucket.
 final class BackupLocationOptions {
     private static final String REGION = "us-east-1";
 
@@ -55,8 +55,8 @@ final class BackupLocationOptions {
 
     /// Returns the destination of a new backup.
     ///
-    /// @param path folder in the volume claim
-    /// @param prefix prefix of the key in the bucket
+    /// @param path directory in the PVC
+    /// @param prefix key prefix in the bucket
     /// @throws CommandFailure if the options contradict each other
     EnsembleBackupSpec.Destination destination(@Nullable String path, @Nullable String prefix) {
         if (claim != null) {
@@ -117,7 +117,7 @@ final class BackupLocationOptions {
                 status.file());
     }
 
-    /// Refuses all location options.
+    /// Rejects all location options.
     ///
     /// @throws CommandFailure if one of them is given
     void refuseAll() {

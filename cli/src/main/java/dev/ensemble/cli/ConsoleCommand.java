@@ -58,7 +58,7 @@ final class ConsoleCommand {
         }
     }
 
-    /// Returns why members issue no permit to write, and how to change that; null if they do.
+    /// Returns why members issue no write permits, and how to change that; null if they do.
     static @Nullable String readOnlyReason(Ensemble resource) {
         if (hasSetting(resource, "admin.tokenMayWrite", "true")) {
             return null;

@@ -15,13 +15,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 
-/// Keeps the console of a member in a pod reachable on this machine: forwards its admin port and
-/// renews the permit. Only one process knows a permit, so when that ends the tunnel moves to
-/// another member and prints a new link.
+/// Keeps the console of a member in a pod reachable from this machine by forwarding its admin port
+/// and renewing the permit. A permit is known to one member process only, so when that process
+/// exits, the tunnel moves to another member and prints a new link.
 final class ConsoleTunnel implements Closeable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
-    /// How long a permit outlives this command at most.
+    /// Maximum time by which a permit outlives this command.
     static final Duration PERMIT_LIFETIME = Duration.ofMinutes(10);
 
     /// One run of a member's process.
@@ -29,9 +29,9 @@ final class ConsoleTunnel implements Closeable {
 
     record Forward(int localPort, Closeable connection) {}
 
-    /// What the tunnel needs of Kubernetes. Each method may throw a [CommandFailure].
+    /// The Kubernetes operations that the tunnel needs. Each may throw a [CommandFailure].
     interface Cluster {
-        /// Returns the members that run, the preferred one first.
+        /// Returns the running members, the preferred one first.
         List<Member> runningMembers();
 
         /// Issues or renews a permit.
@@ -79,7 +79,7 @@ final class ConsoleTunnel implements Closeable {
         return localPort;
     }
 
-    /// Returns the secret of the current permit; empty between two members. Thread-safe.
+    /// Returns the secret of the current permit; empty while switching members. Thread-safe.
     String secret() {
         Connection current = connection;
         return current == null ? "" : current.secret();

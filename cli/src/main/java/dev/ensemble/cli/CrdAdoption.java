@@ -10,11 +10,11 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Assigns existing resource definitions to the Helm release that is about to be installed.
+/// Assigns existing CRDs to the Helm release that is about to be installed.
 ///
-/// The chart keeps its definitions when it is uninstalled, since deleting one would delete every
-/// `Ensemble`. Helm then refuses to install the chart under another name or in another namespace,
-/// because the definitions' annotations still name the old release.
+/// The chart keeps its CRDs when it is uninstalled, since deleting one would delete every
+/// `Ensemble`. Helm then fails to install the chart under another name or in another namespace,
+/// because the CRDs' annotations still name the old release.
 final class CrdAdoption {
     private static final String RELEASE_NAME = "meta.helm.sh/release-name";
     private static final String RELEASE_NAMESPACE = "meta.helm.sh/release-namespace";
@@ -22,7 +22,7 @@ final class CrdAdoption {
 
     private CrdAdoption() {}
 
-    /// Assigns all definitions whose release no longer exists to the new release.
+    /// Assigns all CRDs whose release no longer exists to the new release.
     ///
     /// @throws CommandFailure if one belongs to another release that still exists
     static void adopt(KubernetesClient client, String release, String namespace) {

@@ -41,8 +41,8 @@ record EnsembleFile(String name, EnsembleSpec spec) {
 
     private static final Pattern POSITION = Pattern.compile(", line (\\d+), column");
 
-    /// The API classes ignore unknown fields, which a newer CRD may add. In a file that a person
-    /// wrote, an unknown field of the spec is a typo.
+    /// The API classes ignore unknown fields, which a newer CRD may add. In a user's file, however,
+    /// an unknown spec field is a typo.
     private static final class StrictSpec extends JacksonAnnotationIntrospector {
         private static final long serialVersionUID = 1;
 
@@ -63,19 +63,19 @@ record EnsembleFile(String name, EnsembleSpec spec) {
             @Nullable Metadata metadata,
             @Nullable EnsembleSpec spec) {}
 
-    /// The part of the metadata that is used.
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Metadata(@Nullable String name) {}
 
     /// Returns the Ensemble in the file.
     ///
-    /// @throws CommandFailure with the field and its valid values if the file is not valid
+    /// @throws CommandFailure if the file is invalid; the message names the field and its valid
+    ///     values
     static EnsembleFile read(Path file) {
         return parse(file.toString(), text(file));
     }
 
-    /// Returns the text of a YAML file, with plain blanks: text copied from a web page has no-break
-    /// spaces.
+    /// Returns the text of a YAML file with plain spaces in place of no-break spaces, which text
+    /// copied from a web page contains.
     ///
     /// @throws CommandFailure if the file cannot be read
     static String text(Path file) {
@@ -115,8 +115,7 @@ record EnsembleFile(String name, EnsembleSpec spec) {
         return new EnsembleFile(metadata.name(), spec).checked(file);
     }
 
-    /// Refuses text that is not valid UTF-8, except in comments: a name or value would silently
-    /// change.
+    /// Rejects invalid UTF-8, except in comments, because it would silently change a name or value.
     private static void refuseInvalidCharacters(String file, String text)
             throws JsonProcessingException {
         if (text.indexOf(TextFile.INVALID) < 0) {
@@ -218,9 +217,9 @@ record EnsembleFile(String name, EnsembleSpec spec) {
                 .replace(".[", "[");
     }
 
-    /// Returns what the YAML parser was doing, what it found, and the line. Its message has these
-    /// in lines of their own, between excerpts of the file, which are indented. The last position
-    /// is that of the mistake.
+    /// Returns what the YAML parser was doing, what it found, and the line number. The parser's
+    /// message has these on separate lines, between indented excerpts of the file. Its last
+    /// position is that of the error.
     private static String yamlProblem(JsonProcessingException e) {
         String message = e.getOriginalMessage();
         String problem =

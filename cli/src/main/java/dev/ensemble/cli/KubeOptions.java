@@ -20,8 +20,8 @@ import picocli.CommandLine.ScopeType;
 import java.net.ConnectException;
 import java.util.Objects;
 
-/// Options that select a Kubernetes cluster and a namespace, and the texts about an Ensemble that
-/// several commands print.
+/// Options that select a Kubernetes cluster and namespace, and the Ensemble summaries that several
+/// commands print.
 final class KubeOptions {
     @Option(
             names = "--kube",
@@ -50,7 +50,7 @@ final class KubeOptions {
         return context;
     }
 
-    /// Returns a client of the selected cluster.
+    /// Returns a client for the selected cluster.
     ///
     /// @throws CommandFailure if the kubeconfig has no such context
     KubernetesClient client() {
@@ -77,7 +77,7 @@ final class KubeOptions {
         return Objects.requireNonNullElse(client.getNamespace(), "default");
     }
 
-    /// Returns a failure with the message of the API server, or with the reason for its silence.
+    /// Returns a failure with the API server's message, or with the reason why it did not respond.
     static CommandFailure failure(String what, KubernetesClientException e) {
         return new CommandFailure(
                 e.getStatus() == null || e.getStatus().getMessage() == null
@@ -85,7 +85,7 @@ final class KubeOptions {
                         : what + ": " + e.getStatus().getMessage());
     }
 
-    /// The outer exceptions say only which request has failed.
+    /// The outer exceptions only report which request failed.
     private static String innermostMessage(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         for (Throwable each = failure; each != null; each = each.getCause()) {
@@ -108,7 +108,7 @@ final class KubeOptions {
                         .orElse(null);
     }
 
-    /// Returns whether the Ensemble is ready, by a status for the current spec.
+    /// Returns whether the Ensemble is ready, according to a status for the current generation.
     static boolean isReady(Ensemble resource) {
         Condition ready = condition(resource, "Ready");
         return ready != null

@@ -84,7 +84,7 @@ final class KubectlPlugin implements Runnable {
         this(KubeOptions::client);
     }
 
-    /// @param clientFactory creates a client of the selected cluster
+    /// @param clientFactory creates a client for the selected cluster
     KubectlPlugin(Function<KubeOptions, KubernetesClient> clientFactory) {
         this.clientFactory = clientFactory;
     }
@@ -97,13 +97,12 @@ final class KubectlPlugin implements Runnable {
                         + " console, cli, restart, transfer-leader, backup or recover");
     }
 
-    /// Output formats.
     enum Format {
         text,
         json
     }
 
-    /// Action on one Ensemble, which returns the exit code.
+    /// An action on one Ensemble. It returns the exit code.
     private interface EnsembleAction {
         int apply(KubernetesClient client, Ensemble resource)
                 throws IOException, InterruptedException;

@@ -30,8 +30,7 @@ import java.util.concurrent.TimeUnit;
 /// `ensemble up --kube`: installs the operator with Helm, applies an Ensemble, and waits until it
 /// is ready.
 final class KubernetesStarter {
-    /// The README uses the same release name, so that either way upgrades the installation of the
-    /// other.
+    /// The README uses the same release name, so either method upgrades the other's installation.
     private static final String RELEASE = "ensemble-operator";
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -104,7 +103,7 @@ final class KubernetesStarter {
         }
     }
 
-    /// Applies the Ensemble. Of a file all fields are sent, so that the API server checks them.
+    /// Applies the Ensemble. All fields of a file are sent, so that the API server validates them.
     ///
     /// @return the name of the Ensemble
     String apply(KubernetesClient client, EnsembleFile checked, @Nullable Path file) {
@@ -137,7 +136,7 @@ final class KubernetesStarter {
 
     /// Waits until the Ensemble is ready and prints the progress.
     ///
-    /// @throws CommandFailure if it is not ready in time, with what it waits for
+    /// @throws CommandFailure on timeout; the message names what the Ensemble is waiting for
     Ensemble awaitReady(KubernetesClient client, String name, Duration timeout)
             throws InterruptedException {
         String namespace = kube.namespace(client);

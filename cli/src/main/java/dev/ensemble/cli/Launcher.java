@@ -17,8 +17,8 @@ record Launcher(Path path) {
         return new Launcher(Path.of(path));
     }
 
-    /// Returns the folder with the Helm charts: beside the script in a checkout, beside its folder
-    /// `bin` in an unpacked release.
+    /// Returns the directory with the Helm charts: next to the script in a checkout, next to `bin`
+    /// in an unpacked release.
     Path charts() {
         Path beside = path.resolveSibling("charts");
         return Files.isDirectory(beside)
@@ -26,7 +26,7 @@ record Launcher(Path path) {
                 : path.resolveSibling("..").resolve("charts").normalize();
     }
 
-    /// Returns the command to type in the current folder.
+    /// Returns the command to type in the current directory.
     String commandName() {
         Path here = Path.of("").toAbsolutePath();
         return path.toAbsolutePath().equals(here.resolve(path.getFileName()))

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Folder of an ensemble on this machine: its identity (`ensemble.json`), its processes
-/// (`running.json`), and one folder for each member with configuration, data and log.
+/// Directory of a local ensemble. It holds the identity (`ensemble.json`), the processes
+/// (`running.json`), and one subdirectory per member with configuration, data and log.
 record LocalDir(Path folder) {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
@@ -42,7 +42,6 @@ record LocalDir(Path folder) {
             return IntStream.range(0, members).boxed().toList();
         }
 
-        /// Returns the connect string for clients.
         String connect() {
             return String.join(
                     ",", ordinals().stream().map(i -> "127.0.0.1:" + ports().client(i)).toList());
@@ -58,8 +57,7 @@ record LocalDir(Path folder) {
         }
     }
 
-    /// A process id with the start time, since the system may give the same number to another
-    /// process later.
+    /// A process id with the process's start time, since the OS may reuse the id.
     ///
     /// @param startedMillis start time in milliseconds since 1970
     record ProcessId(long pid, long startedMillis) {
@@ -71,7 +69,6 @@ record LocalDir(Path folder) {
                     process.info().startInstant().map(Instant::toEpochMilli).orElse(0L));
         }
 
-        /// Returns the process if it still runs.
         Optional<ProcessHandle> ifRunning() {
             return ProcessHandle.of(pid)
                     .filter(ProcessHandle::isAlive)
@@ -87,7 +84,7 @@ record LocalDir(Path folder) {
     /// @param members processes of the members by myid
     record Running(ProcessId supervisor, Map<Integer, ProcessId> members) {}
 
-    /// Returns the identity of the ensemble; null if the folder has none yet.
+    /// Returns the identity of the ensemble; null if the directory has none yet.
     @Nullable Identity identity() {
         return read(folder.resolve("ensemble.json"), Identity.class);
     }

@@ -10,18 +10,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Finds the folder of an ensemble on this machine.
+/// Finds the directory of a local ensemble.
 final class LocalEnsembles {
     private static final Path ROOT = Path.of(".ensemble");
 
     private LocalEnsembles() {}
 
-    /// Returns the default folder of an ensemble.
     static Path defaultFolder(String name) {
         return ROOT.resolve(name);
     }
 
-    /// Returns the named folder, or the only one under `.ensemble`.
+    /// Returns the named directory, or the only one under `.ensemble`.
     static LocalDir existing(@Nullable Path named) {
         Path folder = named == null ? onlyFolder() : named;
         LocalDir dir = new LocalDir(folder);

@@ -28,9 +28,8 @@ final class LocalProcesses {
     private final BlockingQueue<Exit> exits = new LinkedBlockingQueue<>();
     private boolean stopping;
 
-    /// Command that starts a member. Tests use another program.
+    /// The command that starts a member. Tests substitute another program.
     interface MemberCommand {
-        /// Returns the command line.
         List<String> commandLine(Path configFile, int myid);
 
         /// Returns additional environment variables.
@@ -71,7 +70,8 @@ final class LocalProcesses {
         }
         processes.put(myid, process);
         dir.running(new LocalDir.Running(LocalDir.ProcessId.of(ProcessHandle.current()), pids()));
-        // Waits on a thread of its own: the common pool, which Process.onExit uses, may be busy.
+        // Waits on a dedicated thread, because the common pool that Process.onExit uses may be
+        // busy.
         Thread.ofVirtual().start(() -> awaitEnd(myid, process, started));
     }
 
@@ -102,7 +102,7 @@ final class LocalProcesses {
         return process == null ? 0 : process.pid();
     }
 
-    /// Returns the next member that has exited; null after this time.
+    /// Returns the next member that has exited; null on timeout.
     @Nullable Exit awaitExit(Duration atMost) throws InterruptedException {
         return exits.poll(atMost.toMillis(), TimeUnit.MILLISECONDS);
     }

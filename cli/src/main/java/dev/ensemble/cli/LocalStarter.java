@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/// `ensemble up` without Kubernetes: runs the members as processes of this machine. Waits until
-/// they serve, prints how to connect, and restarts members that exit.
+/// `ensemble up` without Kubernetes: runs the members as local processes. Waits until they serve,
+/// prints how to connect, and restarts members that exit.
 final class LocalStarter {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(150);
@@ -31,8 +31,8 @@ final class LocalStarter {
     private static final int MAX_QUICK_EXITS = 5;
     private static final int LOG_TAIL_LINES = 15;
 
-    /// Exit codes by which the server reports a problem that a restart does not solve: invalid
-    /// invocation, no access to its folders, admin server failed, port in use.
+    /// Server exit codes for problems that a restart does not fix: invalid invocation, inaccessible
+    /// directories, admin server failure, port in use.
     private static final Set<Integer> FATAL_EXIT_CODES = Set.of(2, 3, 4, 14);
 
     private final LocalDir dir;
@@ -107,7 +107,7 @@ final class LocalStarter {
 
     /// Restarts a member that has exited.
     ///
-    /// @return false if it exited too often soon after its start, and was not restarted
+    /// @return false if the member is crash-looping and was not restarted
     private boolean restart(LocalProcesses processes, LocalProcesses.Exit exit) {
         boolean quick = exit.uptime().compareTo(QUICK_EXIT) <= 0;
         int consecutive = quick ? quickExits.getOrDefault(exit.myid(), 0) + 1 : 0;
@@ -222,8 +222,8 @@ final class LocalStarter {
             if (processes.isStopping()) {
                 throw new CommandFailure("stopped before all members were serving");
             }
-            // A member that cannot trust its disk discards the data and exits: it needs another
-            // start.
+            // A member that cannot trust its disk discards the data and exits, so it must be
+            // started again.
             if (exit != null
                     && (FATAL_EXIT_CODES.contains(exit.code()) || !restart(processes, exit))) {
                 throw new CommandFailure(
@@ -329,7 +329,7 @@ final class LocalStarter {
 
     /// Starts members with the launcher script, which knows the JDK and the build.
     ///
-    /// @param options options for the Java machine
+    /// @param options JVM options
     record LauncherCommand(Path launcher, String options) implements LocalProcesses.MemberCommand {
         @Override
         public List<String> commandLine(Path configFile, int myid) {

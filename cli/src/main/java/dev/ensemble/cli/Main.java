@@ -10,10 +10,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Entry point of the command `ensemble`. Each command is a subcommand.
+/// Entry point of the `ensemble` command.
 ///
-/// The launchers start the server's own program for the server's commands, so that a member loads
-/// nothing else.
+/// For the server's commands the launchers start the server's own program instead, so that a member
+/// loads nothing else.
 @Command(
         name = "ensemble",
         description = {
@@ -34,14 +34,13 @@ import picocli.CommandLine.Spec;
 public final class Main implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    /// Runs the command that the arguments name and exits with its code.
     public static void main(String[] args) {
         CommandLine own = commandLine();
         // Building the server's commands takes time, which `up` and `status` should not spend.
         boolean isOwn = args.length > 0 && own.getSubcommands().containsKey(args[0]);
         CommandLine program = isOwn ? own : allCommands();
         int code = program.execute(args);
-        // PrintWriter flushes by itself only after println.
+        // PrintWriter flushes automatically only after println.
         program.getOut().flush();
         System.exit(code);
     }
@@ -51,7 +50,7 @@ public final class Main implements Runnable {
         return CommandFailure.reportedBy(new CommandLine(new Main()));
     }
 
-    /// Returns the same with the server's commands.
+    /// Returns the commands of this module and those of the server.
     static CommandLine allCommands() {
         CommandLine all = commandLine();
         EnsembleCommand.commandLine()

@@ -25,8 +25,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/// The pods of an Ensemble as a [ConsoleTunnel] uses them. A permit comes from a command in a pod,
-/// which has that member's admin token, so the user needs `pods/exec` and `pods/portforward`.
+/// The pods of an Ensemble as a [ConsoleTunnel] uses them. A permit is issued by a command in the
+/// pod, which has that member's admin token, so the user needs `pods/exec` and `pods/portforward`.
 ///
 /// @param write whether permits allow writes
 record MemberPods(KubernetesClient client, Ensemble resource, boolean write, Use use)
@@ -49,8 +49,8 @@ record MemberPods(KubernetesClient client, Ensemble resource, boolean write, Use
     private static final String CONTAINER = "server";
     private static final int EXEC_TIMEOUT_SECONDS = 120;
 
-    /// Ready members come first. The others count too, since no member is ready without a quorum,
-    /// which is when people want to look.
+    /// Ready members come first. The others are included because no member is ready without a
+    /// quorum, which is exactly when users need the console.
     @Override
     public List<ConsoleTunnel.Member> runningMembers() {
         List<Pod> pods;

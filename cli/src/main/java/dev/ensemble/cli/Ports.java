@@ -9,8 +9,8 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Ports of an ensemble on this machine, all computed from one base. The base is stored with the
-/// data, since members know each other by these ports.
+/// Ports of a local ensemble, all computed from one base. The base is stored with the data, since
+/// members address each other by these ports.
 ///
 /// @param base client port of the first member
 record Ports(int base) {

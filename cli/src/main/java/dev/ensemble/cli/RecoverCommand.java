@@ -153,7 +153,7 @@ final class RecoverCommand {
         }
     }
 
-    /// Approves a plan. Refuses if the operator has planned something else meanwhile.
+    /// Approves a plan. Fails if the operator has made a different plan in the meantime.
     int approve(String plan) {
         EnsembleRecovery open =
                 openRecoveries()

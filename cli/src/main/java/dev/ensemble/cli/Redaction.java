@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 final class Redaction {
     private static final String REDACTED = "<redacted>";
 
-    /// Names of credentials besides the secret keys of `zoo.cfg`.
+    /// Matches credential names other than the secret keys of `zoo.cfg`.
     private static final Pattern CREDENTIAL =
             Pattern.compile("(?i)token$|(api|access|private)[-_.]?key$|authorization$");
 
@@ -30,7 +30,7 @@ final class Redaction {
     /// name.
     private static final Pattern OWN_VARIABLE = Pattern.compile("JDK_JAVA_OPTIONS|ENSEMBLE_\\w+");
 
-    /// Maps whose keys users choose. Elsewhere a key such as `secretName` only refers to a Secret.
+    /// Maps with user-chosen keys. Elsewhere a key such as `secretName` only refers to a Secret.
     private static final Set<String> FREE_FORM = Set.of("config", "annotations", "data");
 
     private Redaction() {}

@@ -66,7 +66,7 @@ final class ReportCommand {
         }
     }
 
-    /// @param logLines how many lines of each log are included, from its end
+    /// @param logLines number of lines to include from the end of each log
     record Scope(String namespace, String ensemble, String operatorNamespace, int logLines) {}
 
     private final KubernetesClient client;
@@ -193,8 +193,8 @@ final class ReportCommand {
         }
     }
 
-    /// Returns the API server's reply. A report is needed most when things fail, so an error only
-    /// leaves a gap.
+    /// Returns the API server's response. A report is needed most when things are failing, so an
+    /// error only leaves a gap.
     private Optional<String> read(String path) {
         try {
             String reply = client.raw(path);

@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Passes a command about one server on to the server's own program.
+/// Delegates a command about one server to the server's own program.
 final class ServerTarget {
     @Mixin private MyidOption myid = new MyidOption();
 

@@ -26,7 +26,7 @@ final class StatusProblems {
     /// @param what condition with its status and reason, or the member
     record Line(String what, String message) {}
 
-    /// Returns where the data came from, unless that is unknown or among the problems.
+    /// Returns where the data came from, unless that is unknown or already listed as a problem.
     static Optional<String> dataSource(Ensemble resource) {
         return Stream.ofNullable(resource.getStatus())
                 .flatMap(status -> Stream.ofNullable(status.conditions()))
@@ -37,7 +37,6 @@ final class StatusProblems {
                 .findFirst();
     }
 
-    /// Returns all problems; an empty list if there are none.
     static List<Line> of(Ensemble resource) {
         EnsembleStatus status = resource.getStatus();
         if (status == null || status.conditions() == null) {

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 final class StatusTable {
     private StatusTable() {}
 
-    /// Returns a table of the members of an ensemble on this machine.
+    /// Returns a table of the members of a local ensemble.
     ///
-    /// @param pids process id of each member by myid; 0 if it does not run
+    /// @param pids process id of each member by myid; 0 if it is not running
     static String of(
             LocalDir.Identity identity,
             Map<Integer, StatusAnswer> answers,

@@ -147,8 +147,8 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    /// Builds the images of a checkout and loads them into a local cluster, unless the chart is
-    /// told to pull other ones.
+    /// Builds the images of a checkout and loads them into a local cluster, unless the chart's
+    /// values select other images.
     private void provideImages(KubernetesClient client, Launcher launcher)
             throws InterruptedException {
         var images =

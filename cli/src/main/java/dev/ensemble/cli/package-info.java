@@ -1,6 +1,6 @@
-/// The tools for people: `ensemble up`, `down` and `status`, and the kubectl plugin.
+/// The user-facing tools: `ensemble up`, `down` and `status`, and the kubectl plugin.
 ///
-/// May import the operator's `api`, `desired`, `ensemble` and `tool`. Start at [Main].
+/// `LayoutTest` lists the operator and server packages that it must not import. Start at [Main].
 @NullMarked
 package dev.ensemble.cli;
 

@@ -20,12 +20,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Runs this module's commands with files and folders that cannot be used. The message must name
-/// the file and explain the problem in words. The server's commands have a test of their own.
+/// Runs this module's commands with unusable files and directories. The message must name the file
+/// and explain the problem in words. The server's commands have their own test.
 final class CommandFailuresTest {
     @TempDir private Path dir = Path.of("");
 
-    /// Every command with each file or folder that it takes: FILE is the one that cannot be used.
+    /// Every command with each file or directory that it takes. FILE stands for the unusable one.
     static List<String> commands() {
         return List.of("up --file FILE", "status --dir FILE", "down --dir FILE");
     }
@@ -42,7 +42,7 @@ final class CommandFailuresTest {
         }
     }
 
-    /// Collects the options that name files or folders, except outputs and those that another
+    /// Collects the options that name files or directories, except outputs and those that another
     /// program reads.
     private static void collectFiles(CommandSpec command, String name, List<String> files) {
         command.options().stream()

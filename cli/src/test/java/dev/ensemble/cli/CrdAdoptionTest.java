@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/// Without CRUD mode, in which the mock server does not show resource definitions.
+/// Runs without CRUD mode, because the mock server does not show CRDs in that mode.
 @EnableKubernetesMockClient(
         https = false,
         kubernetesClientBuilderCustomizer = SharedSerialization.class)

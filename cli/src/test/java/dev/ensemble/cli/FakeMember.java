@@ -12,10 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 
-/// A fake member that only answers requests for its status.
+/// A fake member that only serves status requests.
 ///
-/// With the setting `fake.exit` it exits at once with that code, with `fake.exit.once` only at its
-/// first start.
+/// With the setting `fake.exit` it exits immediately with that code; with `fake.exit.once` it does
+/// so only on its first start.
 final class FakeMember {
     private FakeMember() {}
 

@@ -19,7 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The decisions of `images/build` on a Mac with arm64. The programs that it calls are fakes which
+/// Tests the decisions of `images/build` on an arm64 Mac. The programs that it calls are fakes that
 /// record their arguments, so nothing is built or downloaded.
 final class ImagesBuildTest {
     @TempDir private Path checkout;

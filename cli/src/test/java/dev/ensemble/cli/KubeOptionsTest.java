@@ -42,8 +42,7 @@ final class KubeOptionsTest {
         System.clearProperty(Config.KUBERNETES_REQUEST_RETRY_BACKOFFLIMIT_SYSTEM_PROPERTY);
     }
 
-    /// Starts an API server whose certificate no authority has signed, and which is for another
-    /// host.
+    /// Starts an API server whose certificate is signed by no CA and names another host.
     private HttpsServer start() throws Exception {
         Path store = dir.resolve("keys.p12");
         var keytool =

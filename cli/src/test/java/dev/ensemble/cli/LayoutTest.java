@@ -7,8 +7,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/// Checks what the tools for people may import. Decisions are the operator's, and the server is
-/// another process.
+/// Checks what the user-facing tools may import. The operator makes the decisions, and the server
+/// is a separate process.
 @AnalyzeClasses(packages = "dev.ensemble.cli", importOptions = DoNotIncludeTests.class)
 final class LayoutTest {
     @ArchTest

@@ -94,8 +94,8 @@ final class LocalStarterTest {
         return members;
     }
 
-    /// Returns free ports that no other test takes, in any process. They lie below those of the
-    /// server's tests and of outgoing connections. The test claims them by listening on an election
+    /// Returns free ports that no other test uses, in any process. They are below those of the
+    /// server's tests and the ephemeral range. The test reserves them by listening on an election
     /// port, which members do not use.
     private Ports freePorts() {
         for (int base = FIRST_PORT_BASE; base < LAST_PORT_BASE; base += MAX_MEMBERS) {

@@ -32,7 +32,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 
-/// Servers read the keys and the `zoo.cfg` that the operator makes, each its own key only.
+/// Servers can read the keys and the `zoo.cfg` that the operator generates, and each can read only
+/// its own key.
 final class MemberKeysTest {
     private static final String MOUNTED = "/etc/ensemble-tls";
 

@@ -107,7 +107,8 @@ final class MemberPodsTest {
 
     @Test
     void forwardReachesTheAdminPort() throws IOException {
-        // Each message begins with its channel, and the first one on each has the port's number.
+        // Each message starts with its channel, and the first one on each channel carries the port
+        // number.
         server.expect()
                 .get()
                 .withPath(POD + "/portforward?ports=8080")

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The operator does not depend on the server, so it declares the replies that it reads again. It
+/// The operator does not depend on the server, so it redeclares the responses that it reads. It
 /// ignores unknown fields, and would silently read null or zero for a renamed one.
 final class MemberRepliesTest {
     @Test

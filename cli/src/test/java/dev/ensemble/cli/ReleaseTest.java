@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A release has one version everywhere, and a launcher that works wherever its files lie. A fake
-/// Java runtime prints what it is called with.
+/// A release has the same version everywhere, and its launcher works from any location. A fake Java
+/// runtime prints its arguments.
 final class ReleaseTest {
     private static final Path ROOT = Path.of("..");
 

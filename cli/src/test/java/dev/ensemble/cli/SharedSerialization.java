@@ -5,8 +5,8 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 
 import java.util.function.Consumer;
 
-/// Gives all clients of a test run the same serialization. One of its own would make each client
-/// examine the classes of Kubernetes' objects again, which takes longer than most tests.
+/// Shares one serialization among all clients of a test run. Otherwise each client would introspect
+/// the Kubernetes model classes again, which takes longer than most tests.
 public final class SharedSerialization implements Consumer<KubernetesClientBuilder> {
     private static final KubernetesSerialization SHARED = new KubernetesSerialization();
 

@@ -1,6 +1,5 @@
-/// The Kubernetes operator, and the embedded ensemble of `ensemble up`: observe everything, decide
-/// one step with a pure function, do it, report it. `LayoutTest` holds which package may import
-/// which; start reading at `plan`.
+/// The Kubernetes operator: observe everything, decide one step with a pure function, execute it,
+/// report it. `LayoutTest` enforces which package may import which. Start reading at `plan`.
 @NullMarked
 package dev.ensemble.operator;
 

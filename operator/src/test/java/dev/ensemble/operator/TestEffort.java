@@ -1,6 +1,6 @@
 package dev.ensemble.operator;
 
-/// Scales randomised tests: the variable `ENSEMBLE_TEST_EFFORT` multiplies their number of seeds,
+/// Scales randomized tests: the variable `ENSEMBLE_TEST_EFFORT` multiplies their number of seeds,
 /// histories, frames and seconds. The default is 1, which suits a normal build.
 public final class TestEffort {
     private static final String VARIABLE = "ENSEMBLE_TEST_EFFORT";

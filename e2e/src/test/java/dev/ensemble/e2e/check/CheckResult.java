@@ -14,16 +14,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Result of checking a history: violated guarantees and figures.
+/// Result of checking a history: violated guarantees and statistics.
 ///
-/// Only one client writes to its own znode. It writes the numbers 1, 2, 3, ..., each on condition
-/// of the previous version. So number and version must always be equal, and a lost write is
-/// visible.
+/// Each client is the only writer of its own znode. It writes the numbers 1, 2, 3, ..., each
+/// conditional on the previous version. So number and version must always be equal, and a lost
+/// write is visible.
 ///
-/// @param violations violations, one sentence each
+/// @param violations one sentence each
 /// @param acked number of acknowledged writes
 /// @param failed number of failed requests by request and code, such as `write CONNECTIONLOSS`
-/// @param closed number of connections that closed under a client
+/// @param closed number of connections that clients lost
 /// @param watches number of watches that had to fire, and did
 /// @param sessions number of lost sessions
 /// @param longestSilenceMillis longest time between two acknowledged writes of one client
@@ -44,7 +44,6 @@ public record CheckResult(
     /// The only error that clients may see while members restart.
     private static final String CONNECTION_LOSS = "CONNECTIONLOSS";
 
-    /// Checks a history.
     public static CheckResult of(History history) {
         var broken = new ArrayList<String>();
         if (!history.finished()) {
@@ -76,10 +75,10 @@ public record CheckResult(
                 longestSilence(history));
     }
 
-    /// Returns the number of connections that closed under a client.
+    /// Returns the number of connections that clients lost.
     ///
-    /// A ZooKeeper client fails all pending requests then, and those of the next 100 ms. So a
-    /// client that never pauses that long sees about one failed request for each closed connection,
+    /// On a disconnect, a ZooKeeper client fails all pending requests and those of the next 100 ms.
+    /// So a client that never pauses that long sees about one failed request per closed connection,
     /// even if the server closes it gracefully.
     public static long closed(History history) {
         return history.of(Entry.Connection.class)
@@ -271,7 +270,7 @@ public record CheckResult(
         return last.values().stream().filter(f -> f.path().endsWith(name)).findAny().orElse(null);
     }
 
-    /// Returns the figures in one line for the report.
+    /// Returns the statistics in one line for the report.
     public String summary() {
         return "%d writes acknowledged, %d connections ended, failed requests %s, %d sessions lost, %d watches fired as expected, longest time without an acknowledgement %d ms"
                 .formatted(

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/// The check must find each kind of violation in a history that is correct otherwise.
+/// The check must find each kind of violation in an otherwise correct history.
 class CheckResultTest {
     private static final List<Entry> GOOD =
             List.of(

@@ -22,10 +22,10 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @JsonSubTypes.Type(value = Entry.Finished.class, name = "finished"),
 })
 public sealed interface Entry {
-    /// Returns time of the observation in milliseconds since the start.
+    /// Returns the time of the observation in milliseconds since the start.
     long at();
 
-    /// Returns number of the client; -1 for the reader of the final state.
+    /// Returns the client's number; -1 for the reader of the final state.
     int client();
 
     /// The state of the connection changed.
@@ -36,12 +36,12 @@ public sealed interface Entry {
     /// A write of `number` to the client's own znode was acknowledged.
     record Acked(long at, int client, long number, int version, long millis) implements Entry {}
 
-    /// A request failed or got no answer.
+    /// A request failed or got no reply.
     ///
     /// @param request kind of request, such as `write` or `watch`
     record Failed(long at, int client, String request, String code, long millis) implements Entry {}
 
-    /// Content of the client's own znode, read after a write without an answer.
+    /// Content of the client's own znode, read after a write that got no reply.
     record Settled(long at, int client, long number, int version) implements Entry {}
 
     /// The creation of a persistent znode was acknowledged.
@@ -49,7 +49,7 @@ public sealed interface Entry {
 
     /// A watch was set by a read that returned this version.
     ///
-    /// @param watch number of the watch of this client
+    /// @param watch number of the watch within this client
     record Armed(long at, int client, long watch, String path, int version) implements Entry {}
 
     /// A watch fired.

@@ -15,7 +15,7 @@ public record History(List<Entry> entries) {
         entries = List.copyOf(entries);
     }
 
-    /// Returns the entry as a line of JSON, without a line end.
+    /// Returns the entry as a line of JSON, without a newline.
     public static String line(Entry entry) {
         try {
             // The interface's annotations add the kind of entry.
@@ -33,12 +33,10 @@ public record History(List<Entry> entries) {
         }
     }
 
-    /// Returns the entries of one kind.
     public <E extends Entry> Stream<E> of(Class<E> kind) {
         return entries.stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    /// Returns whether the history is complete.
     public boolean finished() {
         return of(Entry.Finished.class).findAny().isPresent();
     }

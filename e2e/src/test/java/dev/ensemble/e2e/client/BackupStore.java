@@ -12,13 +12,12 @@ import java.net.URI;
 
 /// S3-compatible store with one bucket. Runs until standard input is closed.
 ///
-/// Arguments: bucket, access key id, secret key, and optionally a folder, in which a folder with
-/// the name of the bucket has its objects. Without one the bucket is in memory. First prints one
+/// Arguments: bucket, access key id, secret key, and optionally a directory whose subdirectory with
+/// the bucket's name holds the objects. Without it the bucket is in memory. At startup, prints one
 /// line with address and port for each address of this host.
 public final class BackupStore {
     private BackupStore() {}
 
-    /// Runs the store.
     public static void main(String[] args) throws Exception {
         if (args.length != 3 && args.length != 4) {
             System.err.println("usage: BackupStore BUCKET KEY_ID SECRET [FOLDER]");

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /// closed.
 ///
 /// Writes the history to standard output and the log to standard error. Arguments: connect string,
-/// root path (created), number of clients, session time-out in milliseconds, pause of a client
+/// root path (created), number of clients, session timeout in milliseconds, pause of a client
 /// between two writes in milliseconds, and for TLS a PEM file with trusted certificates.
 public final class ClientLoad {
     private static final String USAGE =
@@ -30,7 +30,6 @@ public final class ClientLoad {
 
     private ClientLoad() {}
 
-    /// Runs the clients.
     public static void main(String[] args) throws Exception {
         if (args.length != 5 && args.length != 6) {
             System.err.println(USAGE);
@@ -72,7 +71,8 @@ public final class ClientLoad {
             // The caller keeps the input open while the clients should write.
         }
         stop.countDown();
-        // Sessions stay open until the final state was read, since their ephemerals are part of it.
+        // Sessions stay open until the final state has been read, since their ephemerals are part
+        // of it.
         boolean quiet = idle.await(5, TimeUnit.MINUTES);
         ZooKeeper last = connect(servers);
         try {

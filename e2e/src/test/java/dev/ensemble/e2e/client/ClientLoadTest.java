@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// Runs the clients against Apache ZooKeeper. It keeps its guarantees, so a violation found here is
-/// a fault of the clients or of the check.
+/// a bug in the clients or in the check.
 class ClientLoadTest {
     private static final int TICK_MILLIS = 200;
 
@@ -75,7 +75,7 @@ class ClientLoadTest {
                 .start();
     }
 
-    /// Waits on the process, which must not end.
+    /// Pauses by waiting on the process, which must not exit.
     private static void awaitAcked(Process fleet, HistoryFile history, long writes)
             throws InterruptedException {
         long last = -1;

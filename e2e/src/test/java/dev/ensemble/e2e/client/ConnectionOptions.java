@@ -9,7 +9,7 @@ import java.io.IOException;
 /// Options for connections to the ensemble.
 ///
 /// @param connect connect string
-/// @param timeoutMillis session time-out
+/// @param timeoutMillis session timeout
 /// @param trusted PEM file with trusted certificates, read for each connection; empty for plaintext
 record ConnectionOptions(String connect, int timeoutMillis, String trusted) {
     /// Returns a client that has started to connect.

@@ -35,12 +35,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/// Proxy in front of the API server, and the operator that uses it. The proxy delays watch events,
-/// refuses requests, or kills the operator during writes. Runs until standard input is closed.
+/// Runs a proxy in front of the API server, and an operator that uses it. The proxy delays watch
+/// events, rejects requests, or kills the operator during writes. Runs until standard input is
+/// closed.
 ///
-/// Arguments: PEM file with the API server's certificate authority, file with the token, folder for
-/// files, the four numbers of [Faults], and the operator's command. The operator finds the proxy
-/// through `KUBECONFIG`. At the end the number of faults is printed as properties.
+/// Arguments: PEM file with the API server's CA, token file, working directory, the four numbers of
+/// [Faults], and the operator's command. The operator finds the proxy through `KUBECONFIG`. On
+/// exit, prints the fault counts as properties.
 public final class FaultyApiProxy implements AutoCloseable {
     private static final String SERVER = "https://kubernetes.default.svc";
     private static final Set<String> READS = Set.of("GET", "HEAD");
@@ -50,15 +51,14 @@ public final class FaultyApiProxy implements AutoCloseable {
     };
     private static final byte[] NOTHING = {};
 
-    /// Faults to cause.
+    /// Faults to inject.
     ///
-    /// @param delaySeconds delay of watch events in seconds
-    /// @param refusedPercent percentage of requests that are refused with 409, 429 or 500, from 0
-    ///   to 99
-    /// @param writesUntilExit kills the operator at one of its next writes, at most this many from
-    ///   its start: before the write reaches the API server, or before the operator gets the
-    ///   answer. 0 never kills it
-    /// @param seed seed of the random choices
+    /// @param delaySeconds delay of watch events
+    /// @param refusedPercent percentage of requests that are rejected with 409, 429 or 500, from 0
+    ///     to 99
+    /// @param writesUntilExit kills the operator during one of this many writes after its start,
+    ///     either before the write reaches the API server or before the operator gets the response.
+    ///     0 never kills it
     public record Faults(int delaySeconds, int refusedPercent, int writesUntilExit, long seed) {
         private static Faults of(List<String> numbers) {
             return new Faults(
@@ -122,7 +122,6 @@ public final class FaultyApiProxy implements AutoCloseable {
                         .formatted(server.getAddress().getPort()));
     }
 
-    /// Runs proxy and operator.
     public static void main(String[] args) throws Exception {
         if (args.length < 8) {
             System.err.println(
@@ -162,7 +161,6 @@ public final class FaultyApiProxy implements AutoCloseable {
         return context;
     }
 
-    /// Starts the operator.
     private synchronized void startOperator() throws IOException {
         if (closed) {
             return;
@@ -302,7 +300,7 @@ public final class FaultyApiProxy implements AutoCloseable {
                             queue.add(new WatchBytes(Arrays.copyOf(buffer, n), System.nanoTime()));
                         }
                     } catch (IOException _) {
-                        // The API server ends watches now and then.
+                        // The API server closes watches periodically.
                     }
                     queue.add(new WatchBytes(NOTHING, System.nanoTime()));
                 });

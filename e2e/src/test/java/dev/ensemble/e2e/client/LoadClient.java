@@ -20,17 +20,17 @@ import java.util.concurrent.TimeUnit;
 
 /// One client under load. It writes increasing numbers to its own znode, creates further znodes,
 /// holds an ephemeral, and watches the znode and the ephemeral of the next client. Each request is
-/// repeated until its result is known.
+/// retried until its result is known.
 ///
 /// Runs on its own thread; watch events arrive on the client library's thread.
 final class LoadClient implements Runnable {
-    /// Latches that synchronise all clients.
+    /// Latches that synchronize all clients.
     ///
     /// @param stop reaches zero when no further writes should start
     /// @param begun counts clients that have created their znodes
     /// @param written counts clients that have stopped writing
-    /// @param idle counts clients that have read their neighbour's last write
-    /// @param release reaches zero when the sessions may end
+    /// @param idle counts clients that have read their neighbor's last write
+    /// @param release reaches zero when the sessions may be closed
     record Phases(
             CountDownLatch stop,
             CountDownLatch begun,
@@ -52,7 +52,7 @@ final class LoadClient implements Runnable {
     private final Recorder recorder;
     private final Phases phases;
 
-    /// Events of the watch on the neighbour's znode. The next read sets the watch again.
+    /// Events of the watch on the neighbor's znode. The next read sets the watch again.
     private final ConcurrentLinkedQueue<WatchedEvent> events = new ConcurrentLinkedQueue<>();
 
     private long watches;
@@ -138,8 +138,8 @@ final class LoadClient implements Runnable {
         }
     }
 
-    /// Writes a number if the znode has the previous version. If the answer is lost, reads the
-    /// znode and repeats the write only if it did not happen.
+    /// Writes a number if the znode has the previous version. If the reply is lost, reads the znode
+    /// and retries the write only if it did not happen.
     private void write(ZooKeeper zk, long number) throws InterruptedException {
         while (!ended) {
             long began = recorder.now();
@@ -183,7 +183,7 @@ final class LoadClient implements Runnable {
                 stat.getVersion());
     }
 
-    /// Returns whether the znode exists now; false only if the session ended.
+    /// Returns whether the znode exists afterwards; false only if the session is lost.
     private boolean create(ZooKeeper zk, String path, String data, CreateMode mode)
             throws InterruptedException {
         Boolean made =
@@ -193,7 +193,7 @@ final class LoadClient implements Runnable {
                             try {
                                 zk.create(path, bytes(data), ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
                             } catch (KeeperException.NodeExistsException e) {
-                                // Only this client creates the path, so the answer to an earlier
+                                // Only this client creates the path, so the reply to an earlier
                                 // attempt was lost.
                             }
                             return true;
@@ -243,7 +243,7 @@ final class LoadClient implements Runnable {
         @Nullable T get() throws InterruptedException, KeeperException;
     }
 
-    /// Returns the result of the request, repeated until there is one; null if the session ended.
+    /// Retries the request until it has a result; returns null if the session is lost.
     private <T> @Nullable T attempt(String request, Attempt<T> attempt)
             throws InterruptedException {
         while (!ended) {

@@ -14,7 +14,7 @@ final class Recorder {
     /// Whether the last entry was written. Later events come from closing the sessions.
     private boolean finished;
 
-    /// @param out stream that is flushed after each entry, so that a crash loses none
+    /// @param out flushed after each entry, so that a crash loses none
     Recorder(PrintStream out) {
         this.out = out;
     }

@@ -12,15 +12,15 @@ import java.util.HexFormat;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 
-/// Continues a client's session and prints every znode, one a line.
+/// Resumes a client's session and prints every znode, one per line.
 ///
-/// Arguments: connect string, session id and password, both in hexadecimal.
+/// Arguments: connect string, then session id and password in hexadecimal.
 public final class SessionVisit {
     private static final int TIMEOUT_MILLIS = 300_000;
 
     private SessionVisit() {}
 
-    /// Connects, prints, and ends without closing the session.
+    /// Exits without closing the session.
     public static void main(String[] args) throws Exception {
         if (args.length != 3) {
             System.err.println("usage: SessionVisit CONNECT SESSION PASSWORD");
@@ -39,7 +39,7 @@ public final class SessionVisit {
 
     /// Returns a connected client.
     ///
-    /// @param session id of the session to continue; 0 for a new one
+    /// @param session id of the session to resume; 0 for a new one
     public static ZooKeeper connect(String servers, long session, byte[] password)
             throws IOException, InterruptedException {
         var decided = new CountDownLatch(1);
@@ -58,8 +58,8 @@ public final class SessionVisit {
         return client;
     }
 
-    /// Returns all znodes with data, ACL and Stat, sorted by path; without `/zookeeper`, where each
-    /// ensemble has its own members.
+    /// Returns all znodes with data, ACL and Stat, sorted by path. Omits `/zookeeper`, where each
+    /// ensemble lists its own members.
     public static String dump(ZooKeeper client) throws KeeperException, InterruptedException {
         var lines = new TreeMap<String, String>();
         var open = new ArrayDeque<String>();

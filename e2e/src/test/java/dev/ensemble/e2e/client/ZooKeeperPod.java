@@ -9,18 +9,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A ZooKeeper server in a pod of a StatefulSet. The servers use TLS among each other, and check
-/// each other's names.
+/// A ZooKeeper server in a pod of a StatefulSet. The servers use quorum TLS with hostname
+/// verification.
 ///
-/// Arguments: name of the pod, name of the headless Service, number of servers. With the argument
-/// `ready` alone it is the readiness probe of such a pod.
+/// Arguments: name of the pod, name of the headless Service, number of servers. With the single
+/// argument `ready` it acts as the readiness probe of such a pod.
 public final class ZooKeeperPod {
     private static final int CLIENT_PORT = 2181;
     private static final Path DATA = Path.of("/data");
 
     private ZooKeeperPod() {}
 
-    /// Runs the server until the process is told to stop.
     public static void main(String[] args) throws Exception {
         if (args.length == 1 && args[0].equals("ready")) {
             System.exit(serves() ? 0 : 1);

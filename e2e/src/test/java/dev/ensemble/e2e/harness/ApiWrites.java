@@ -20,7 +20,6 @@ public record ApiWrites(Map<String, Long> byResource) {
         byResource = new TreeMap<>(byResource);
     }
 
-    /// Returns the counts until now.
     public static ApiWrites now(KubernetesClient client) {
         return parse(client.raw("/metrics"));
     }
@@ -48,7 +47,6 @@ public record ApiWrites(Map<String, Long> byResource) {
         return new ApiWrites(counts);
     }
 
-    /// Returns the writes between then and now.
     public ApiWrites since(ApiWrites before) {
         Map<String, Long> more = new TreeMap<>();
         byResource.forEach((resource, count) -> {

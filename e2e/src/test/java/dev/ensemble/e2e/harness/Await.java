@@ -21,9 +21,9 @@ public final class Await {
 
     /// Waits until a condition holds.
     ///
-    /// @param missing returns what is missing, or an empty text; called five times a second
+    /// @param missing returns what is missing, or an empty string; called five times a second
     /// @return how long it took
-    /// @throws AssertionError if something is still missing at the end
+    /// @throws AssertionError on timeout
     public static Duration until(String what, Duration atMost, Supplier<String> missing) {
         long began = System.nanoTime();
         List<String> seen = new ArrayList<>();
@@ -54,7 +54,7 @@ public final class Await {
         }
     }
 
-    /// Lets time pass, to measure what happens during it.
+    /// Sleeps, so that a test can measure what happens meanwhile.
     public static void sleep(Duration time) {
         CompletableFuture.runAsync(
                         () -> {},
@@ -62,7 +62,7 @@ public final class Await {
                 .join();
     }
 
-    /// An exception counts as a missing condition: the API server may be unreachable or an object
+    /// An exception counts as an unmet condition: the API server may be unreachable or an object
     /// may not exist yet.
     private static String evaluate(Supplier<String> missing) {
         try {

@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 
 /// An S3 bucket, served by a program in the cluster's network, and a Secret with its access key.
 public final class Bucket implements AutoCloseable {
-    /// Name of the bucket.
     public static final String NAME = "vault";
 
     /// Name of the Secret in the scenario's namespace.
@@ -30,8 +29,8 @@ public final class Bucket implements AutoCloseable {
     private final Cluster.Program program;
     private final String endpoint;
 
-    /// @param content folder in which a folder [#NAME] has the objects; null for an empty bucket in
-    ///   memory
+    /// @param content directory whose subdirectory [#NAME] holds the objects; null for an empty
+    ///     bucket in memory
     Bucket(Cluster cluster, Path folder, String namespace, @Nullable Path content) {
         Path output = folder.resolve("vault.txt");
         try {
@@ -90,7 +89,7 @@ public final class Bucket implements AutoCloseable {
         }
     }
 
-    /// Returns the URL of the store for pods.
+    /// Returns the URL at which pods reach the store.
     public String endpoint() {
         return endpoint;
     }

@@ -13,8 +13,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/// Certificate authority for tests. Creates keys and certificates with Java's `keytool`, in the
-/// format of Kubernetes Secrets.
+/// A CA for tests. Creates keys and certificates with Java's `keytool`, in the format of Kubernetes
+/// Secrets.
 public final class Certificates {
     private static final String PASSWORD = "changeit";
 
@@ -22,7 +22,7 @@ public final class Certificates {
     private final Path authority;
     private int signed;
 
-    /// @param folder folder for the key stores
+    /// @param folder directory for the key stores
     public Certificates(Path folder) throws IOException {
         this.folder = Files.createDirectories(folder);
         this.authority = folder.resolve("ca.p12");

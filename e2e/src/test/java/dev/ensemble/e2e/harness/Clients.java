@@ -19,19 +19,18 @@ import java.util.List;
 
 /// Several ZooKeeper clients under load, and their history so far.
 public final class Clients implements AutoCloseable {
-    /// Number of clients.
     public static final int COUNT = 4;
 
-    /// Default session time-out.
+    /// Default session timeout.
     public static final int SESSION_MILLIS = 15_000;
 
-    /// Longest session time-out that servers allow by default. Clients need it when a member stops
-    /// answering without closing connections: they notice that only after two thirds of the
-    /// time-out.
+    /// Longest session timeout that servers allow by default. Clients need it when a member stops
+    /// responding without closing connections, which they notice only after two thirds of the
+    /// timeout.
     public static final int LONG_SESSION_MILLIS = 40_000;
 
-    /// Pause of a client between two writes. Some hundred requests a second are enough to notice
-    /// every fault, and leave the machine to the cluster.
+    /// Pause of a client between two writes. A few hundred requests per second are enough to notice
+    /// every fault, and leave the machine's capacity to the cluster.
     private static final int PAUSE_MILLIS = 40;
 
     private static final int PROGRESS_WRITES = 100;
@@ -42,16 +41,15 @@ public final class Clients implements AutoCloseable {
 
     /// Options for the clients' connections.
     ///
-    /// @param sessionMillis session time-out
-    /// @param trusted PEM file with the trusted certificate authorities, read for each connection;
-    ///   null for plaintext
+    /// @param sessionMillis session timeout
+    /// @param trusted PEM file with the trusted CAs, read for each connection; null for plaintext
     public record Options(int sessionMillis, @Nullable Path trusted) {
-        /// Plaintext with the default session time-out.
+        /// Plaintext with the default session timeout.
         public static final Options PLAIN = new Options(SESSION_MILLIS, null);
 
-        /// Plaintext with the longest session time-out, for faults that stop all members at once or
+        /// Plaintext with the longest session timeout, for faults that stop all members at once or
         /// without closing connections. A ZooKeeper client gives up its session after four thirds
-        /// of the time-out without a server.
+        /// of the timeout without a server.
         public static final Options LONG_SESSIONS = new Options(LONG_SESSION_MILLIS, null);
     }
 
@@ -93,17 +91,17 @@ public final class Clients implements AutoCloseable {
                         .formatted(COUNT, trusted == null ? "" : ", by TLS"));
     }
 
-    /// Returns number of acknowledged writes so far.
+    /// Returns the number of acknowledged writes so far.
     public long acknowledged() {
         return history.read().of(Entry.Acked.class).count();
     }
 
-    /// Returns number of failed requests so far.
+    /// Returns the number of failed requests so far.
     public long failed() {
         return history.read().of(Entry.Failed.class).count();
     }
 
-    /// Returns number of closed connections so far.
+    /// Returns the number of closed connections so far.
     public long disconnects() {
         return CheckResult.closed(history.read());
     }

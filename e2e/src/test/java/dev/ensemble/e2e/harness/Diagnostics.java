@@ -21,7 +21,6 @@ public final class Diagnostics {
 
     private Diagnostics() {}
 
-    /// Writes everything into a folder.
     public static void save(KubernetesClient client, String namespace, Path folder) {
         try {
             Files.createDirectories(folder);
@@ -42,7 +41,7 @@ public final class Diagnostics {
                             client.apps().statefulSets().inNamespace(namespace).list()));
             Files.writeString(
                     folder.resolve("ensembles.json"),
-                    // The response is null if the resource definition is missing.
+                    // The response is null if the CRD is missing.
                     String.valueOf(
                             client.raw(
                                     "/apis/ensemble.dev/v1alpha1/namespaces/%s/ensembles"
@@ -52,8 +51,8 @@ public final class Diagnostics {
         }
     }
 
-    /// Returns a few lines on what the ensembles wait for and on each pod that is not ready. They
-    /// go into the message of a failure, since a CI may keep nothing else.
+    /// Returns a few lines on what the ensembles are waiting for and on each pod that is not ready.
+    /// They go into the failure message, since CI may keep nothing else.
     static String summary(KubernetesClient client, String namespace) {
         List<String> lines = new ArrayList<>();
         for (GenericKubernetesResource each :

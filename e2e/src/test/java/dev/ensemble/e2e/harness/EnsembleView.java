@@ -39,7 +39,6 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
     private static final String API = "ensemble.dev/v1alpha1";
     private static final int ADMIN_PORT = 8080;
 
-    /// Returns the current resource.
     public JsonNode resource() {
         return parse(
                 client.raw("/apis/%s/namespaces/%s/ensembles/%s".formatted(API, namespace, name)));
@@ -99,16 +98,16 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                 == resource.path("metadata").path("generation").asLong();
     }
 
-    /// Returns the connect string with the client Service.
+    /// Returns the connect string that uses the client Service.
     public String connectString() {
         return "%s-client.%s.svc.cluster.local:2181".formatted(name, namespace);
     }
 
-    /// Returns the connect string with each member's own name.
+    /// Returns the connect string that names each member.
     ///
-    /// A ZooKeeper client divides the session time-out by the number of addresses to get the time
-    /// for one attempt. With the Service as the only address, one attempt to reach a node without
-    /// power uses up the session.
+    /// A ZooKeeper client divides the session timeout by the number of addresses to get its connect
+    /// timeout. With the Service as the only address, one attempt to reach a powered-off node uses
+    /// up the session.
     public String memberConnectString() {
         return pods().stream()
                 .map(pod ->
@@ -117,7 +116,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                 .collect(Collectors.joining(","));
     }
 
-    /// Returns the connect string for TLS with the client Service.
+    /// Returns the TLS connect string that uses the client Service.
     public String secureConnectString() {
         return "%s-client.%s.svc.cluster.local:2281".formatted(name, namespace);
     }
@@ -171,17 +170,16 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         return status().path("leader").path("member").asText();
     }
 
-    /// Returns pods of voters and future voters, by name.
+    /// Returns the pods of voters and future voters, by name.
     public List<Pod> pods() {
         return pods("server");
     }
 
-    /// Returns pods of observers, by name.
+    /// Returns the pods of observers, by name.
     public List<Pod> observers() {
         return pods("observer");
     }
 
-    /// Returns pods of all members.
     public List<Pod> allPods() {
         return Stream.concat(pods().stream(), observers().stream()).toList();
     }
@@ -199,14 +197,14 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                 .toList();
     }
 
-    /// Returns uids of the voters' pods by name.
+    /// Returns the uids of the voters' pods by name.
     public Map<String, String> uids() {
         Map<String, String> uids = new LinkedHashMap<>();
         pods().forEach(p -> uids.put(p.getMetadata().getName(), p.getMetadata().getUid()));
         return uids;
     }
 
-    /// Returns names of pods that still have the same uid.
+    /// Returns the names of pods that still have the same uid.
     ///
     /// @param before earlier uids by name
     public List<String> unchangedPods(Map<String, String> before) {
@@ -224,7 +222,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                 : "no condition has the reason " + reason;
     }
 
-    /// Returns fingerprints of the certificates in use.
+    /// Returns the fingerprints of the certificates in use.
     public Set<String> certificates() {
         Set<String> shown = new TreeSet<>();
         status().path("certificates").forEach(each -> shown.add(each.path("fingerprint").asText()));
@@ -271,7 +269,6 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         return before;
     }
 
-    /// Returns the uid of an existing pod.
     public String uid(String pod) {
         return client.pods().inNamespace(namespace).withName(pod).require().getMetadata().getUid();
     }
@@ -293,7 +290,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         return configuredMembers("participant").size();
     }
 
-    /// Returns myids of the members with this role in the committed configuration.
+    /// Returns the myids of the members with this role in the committed configuration.
     public List<Integer> configuredMembers(String role) {
         List<Integer> myids = new ArrayList<>();
         leaderStatus()

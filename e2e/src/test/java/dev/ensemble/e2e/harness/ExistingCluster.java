@@ -41,8 +41,8 @@ final class ExistingCluster implements Cluster {
         }
     }
 
-    /// Returns whether this is a key for elliptic curves. The client library treats it as RSA if
-    /// the PEM header does not name the algorithm.
+    /// Returns whether this is an EC key. The client library treats it as RSA if the PEM header
+    /// does not name the algorithm.
     private static boolean isElliptic(@Nullable String key) {
         if (key == null) {
             return false;

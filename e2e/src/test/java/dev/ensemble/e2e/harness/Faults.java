@@ -12,7 +12,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 
-/// Faults that tests cause in an ensemble's namespace.
+/// Faults that tests inject in an ensemble's namespace.
 public record Faults(KubernetesClient client, String namespace) {
     private static final int TOO_MANY_REQUESTS = 429;
 
@@ -42,12 +42,11 @@ public record Faults(KubernetesClient client, String namespace) {
                 container.substring(container.indexOf("//") + 2));
     }
 
-    /// Returns the node on which a pod runs.
     public String node(String pod) {
         return client.pods().inNamespace(namespace).withName(pod).require().getSpec().getNodeName();
     }
 
-    /// Returns the folder on the node that contains the pod's volume.
+    /// Returns the directory on the node that contains the pod's volume.
     public String folder(String pod) {
         Pod there = client.pods().inNamespace(namespace).withName(pod).require();
         String claim =
@@ -88,7 +87,7 @@ public record Faults(KubernetesClient client, String namespace) {
     ///
     /// @return whether the disruption budget allowed it
     public boolean evict(String pod) {
-        // Without this the client library repeats a refused eviction for minutes.
+        // Without this the client library retries a denied eviction for minutes.
         Config once =
                 new ConfigBuilder(client.getConfiguration())
                         .withRequestRetryBackoffLimit(0)
@@ -112,9 +111,9 @@ public record Faults(KubernetesClient client, String namespace) {
         }
     }
 
-    /// Deletes a pod with its volume claims, so that the next pod has empty disks.
+    /// Deletes a pod and its PVCs, so that the next pod has empty disks.
     ///
-    /// @return number of deleted claims
+    /// @return the number of deleted PVCs
     public int loseVolume(String pod) {
         Pod there = client.pods().inNamespace(namespace).withName(pod).require();
         var claims =
@@ -122,7 +121,7 @@ public record Faults(KubernetesClient client, String namespace) {
                         .filter(v -> v.getPersistentVolumeClaim() != null)
                         .map(v -> v.getPersistentVolumeClaim().getClaimName())
                         .toList();
-        // The claims disappear after the pod, and the next pod waits for new ones.
+        // The PVCs disappear after the pod, and the next pod waits for new ones.
         claims.forEach(claim ->
                 client.persistentVolumeClaims().inNamespace(namespace).withName(claim).delete());
         delete(pod);

@@ -32,7 +32,7 @@ public final class Helm {
         }
     }
 
-    /// Runs a command and waits for its end.
+    /// Runs a command and waits for it to exit.
     public Outcome run(String... arguments) {
         try {
             return start(arguments);
@@ -44,7 +44,7 @@ public final class Helm {
     private Outcome start(String... arguments) throws IOException {
         Process process = new ProcessBuilder(Commands.append(command, arguments)).start();
         process.getOutputStream().close();
-        // The few lines of errors fit into the pipe's buffer while the output is read.
+        // Standard error is short enough to fit into the pipe's buffer while the output is read.
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         String errors = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
         try {

@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Memory of pods as the kubelets report it: the working set of all containers.
+/// Memory usage of pods as the kubelets report it: the working set of all containers.
 public final class Memory {
     private static final ObjectMapper JSON = new ObjectMapper();
 

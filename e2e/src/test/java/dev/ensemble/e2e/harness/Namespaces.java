@@ -28,8 +28,8 @@ final class Namespaces {
                 .serverSideApply();
     }
 
-    /// Begins to delete a namespace. Its pods get no grace period, so that they do not slow down
-    /// the next test.
+    /// Starts deleting a namespace. Its pods get no grace period, so that they do not slow down the
+    /// next test.
     void delete(String name) {
         ending.add(name);
         client.namespaces().withName(name).delete();

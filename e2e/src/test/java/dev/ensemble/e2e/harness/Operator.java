@@ -19,10 +19,9 @@ import java.util.stream.Collectors;
 ///
 /// Thread-safe, since scenarios may run in parallel.
 public final class Operator implements AutoCloseable {
-    /// Fixed, since Helm assigns the resource definitions to the release that first installed them.
+    /// Fixed, since Helm assigns the CRDs to the release that first installed them.
     private static final String RELEASE = "ensemble-e2e";
 
-    /// Namespace of the operator.
     public static final String NAMESPACE = "ensemble-e2e-system";
 
     /// ServiceAccount of the operator.
@@ -89,8 +88,8 @@ public final class Operator implements AutoCloseable {
         values = asked;
     }
 
-    /// Installs the operator of the previous release in place of today's. The next [#install]
-    /// upgrades it.
+    /// Installs the operator of the previous release instead of the one under test. The next
+    /// [#install] upgrades it.
     public synchronized void install(PreviousRelease previous) {
         uninstall();
         previous.images().forEach(cluster::loadImage);

@@ -68,7 +68,7 @@ public final class OperatorWithFaultyApi implements AutoCloseable {
         program = cluster.start(name, output, FaultyApiProxy.class.getName(), arguments);
     }
 
-    /// Returns the API server's certificate authority, which every namespace has in a ConfigMap.
+    /// Returns the API server's CA, which every namespace has in a ConfigMap.
     private static String authority(KubernetesClient client) {
         return Objects.requireNonNull(
                 client.configMaps()

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// Chart and images of the release before this one, which `e2e/previous-release` builds.
+/// Chart and images of the previous release, which `e2e/previous-release` builds.
 ///
 /// @param version tag of its images
 public record PreviousRelease(Path chart, List<Path> images, String version) {

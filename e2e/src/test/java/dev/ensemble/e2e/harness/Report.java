@@ -13,8 +13,7 @@ public final class Report {
     private final long beganNanos = System.nanoTime();
     private final StringBuilder lines = new StringBuilder();
 
-    /// @param file file for the report, written again with each line, so that an aborted run leaves
-    ///   one
+    /// @param file rewritten after each line, so that an aborted run still leaves a report
     public Report(Path file) {
         this.file = file;
         say("report in " + file);
@@ -34,7 +33,7 @@ public final class Report {
         }
     }
 
-    /// Returns a duration in seconds with unit.
+    /// Formats a duration in seconds, with the unit.
     public static String seconds(Duration time) {
         return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
     }

@@ -35,7 +35,6 @@ public record ResourceVersions(Map<String, String> byObject) {
         byObject = new TreeMap<>(byObject);
     }
 
-    /// Returns the current versions.
     public static ResourceVersions now(KubernetesClient client, String... namespaces) {
         Map<String, String> versions = new TreeMap<>();
         for (String namespace : namespaces) {
@@ -69,7 +68,7 @@ public record ResourceVersions(Map<String, String> byObject) {
         }
     }
 
-    /// Returns objects that were created or changed since then.
+    /// Returns the objects that were created or changed since the earlier snapshot.
     public List<String> changedSince(ResourceVersions before) {
         return byObject.entrySet().stream()
                 .filter(e -> !e.getValue().equals(before.byObject.get(e.getKey())))

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A program in the cluster's network, started by a process of this machine.
+/// A program in the cluster's network, started by a local process.
 ///
-/// @param cleanUp cleans up after the program has ended
+/// @param cleanUp runs after the program has exited
 record RunningProgram(String name, Process process, Path log, Runnable cleanUp)
         implements Cluster.Program {
     private static final long FINISH_SECONDS = Scenario.TIMEOUT.toSeconds();

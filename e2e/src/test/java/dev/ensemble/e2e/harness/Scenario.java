@@ -39,9 +39,9 @@ public final class Scenario implements AutoCloseable {
     /// [#TIMEOUT] as an option of `kubectl` and Helm.
     public static final String TIMEOUT_OPTION = "--timeout=" + TIMEOUT.toSeconds() + "s";
 
-    /// Value of `spec.jvm` for members that live only minutes: without the C2 compiler a member
-    /// needs three fifths of the processor time to start, and without the warm-up for failovers a
-    /// second less.
+    /// Value of `spec.jvm` for members that live only minutes. Without the C2 compiler a member
+    /// needs three fifths of the CPU time to start, and without the failover warm-up one second
+    /// less.
     public static final String FAST_START_JVM =
             "{\"options\": [\"-XX:TieredStopAtLevel=1\", \"-Dzookeeper.failoverWarmup=false\"]}";
 
@@ -106,17 +106,15 @@ public final class Scenario implements AutoCloseable {
         cluster.controlNode(node, action);
     }
 
-    /// Returns the cluster.
     public Cluster cluster() {
         return cluster;
     }
 
-    /// Returns a client with cluster-admin rights.
+    /// Returns a client with cluster-admin permissions.
     public KubernetesClient client() {
         return cluster.client();
     }
 
-    /// Returns the settings from the environment.
     public Settings settings() {
         return settings;
     }
@@ -126,22 +124,19 @@ public final class Scenario implements AutoCloseable {
         return operator;
     }
 
-    /// Returns the folder for reports and diagnostics.
+    /// Returns the directory for reports and diagnostics.
     public Path folder() {
         return folder;
     }
 
-    /// Returns the report.
     public Report report() {
         return report;
     }
 
-    /// Returns the scenario's namespace.
     public String namespace() {
         return namespace;
     }
 
-    /// Returns faults for pods in the scenario's namespace.
     public Faults faults() {
         return new Faults(client(), namespace);
     }
@@ -153,10 +148,10 @@ public final class Scenario implements AutoCloseable {
                 .toList();
     }
 
-    /// Applies an `Ensemble` and returns at once.
+    /// Applies an `Ensemble` without waiting for it.
     ///
     /// @param spec spec in YAML; missing fields get the version under test, small volumes, small
-    ///   pods and the JVM options for short-lived members
+    ///     pods and the JVM options for short-lived members
     public EnsembleView apply(String name, String spec) {
         Map<String, Object> all = fields(spec);
         all.putIfAbsent("version", settings.version());
@@ -193,7 +188,7 @@ public final class Scenario implements AutoCloseable {
         return Serialization.unmarshal("---\n" + yaml, LinkedHashMap.class);
     }
 
-    /// Applies an `Ensemble` named `orders` and returns at once. Its heartbeat time-out is longer
+    /// Applies an `Ensemble` named `orders` without waiting for it. Its heartbeat timeout is longer
     /// than the default, for busy machines.
     public EnsembleView orders(int replicas) {
         return apply(
@@ -223,8 +218,8 @@ public final class Scenario implements AutoCloseable {
                         Commands.append(settings.kubectl(), "--namespace", namespace), arguments));
     }
 
-    /// Runs a line of bash in which `kubectl` is that of the cluster. A port-forward ends as soon
-    /// as it works, and uses a free local port.
+    /// Runs a line of bash in which `kubectl` is that of the cluster. A port-forward uses a free
+    /// local port and is stopped as soon as it works.
     ///
     /// @return its output and errors
     /// @throws IllegalStateException if it fails; the message contains the output
@@ -235,7 +230,8 @@ public final class Scenario implements AutoCloseable {
                         .collect(Collectors.joining(" "));
         String script = "kubectl() { command " + kubectl + " \"$@\"; }\n";
         if (line.contains(" port-forward ")) {
-            // Job control gives the background job a process group, which ends as a whole.
+            // Job control gives the background job its own process group, which is killed as a
+            // whole.
             script +=
                     """
                     set -m
@@ -285,7 +281,6 @@ public final class Scenario implements AutoCloseable {
         return clients(ensemble, Clients.Options.PLAIN);
     }
 
-    /// Starts clients of an ensemble.
     public Clients clients(EnsembleView ensemble, Clients.Options how) {
         return clients(
                 how.trusted() == null ? ensemble.connectString() : ensemble.secureConnectString(),
@@ -312,16 +307,16 @@ public final class Scenario implements AutoCloseable {
 
     /// Starts an S3 store with a bucket that contains files.
     ///
-    /// @param content folder in which a folder [Bucket#NAME] has the objects
+    /// @param content directory whose subdirectory [Bucket#NAME] holds the objects
     public Bucket bucket(Path content) {
         return new Bucket(cluster, folder, namespace, content);
     }
 
     /// Starts a real ZooKeeper ensemble: the StatefulSet `zookeeper` with three servers, whose
-    /// clients connect to the Service of that name. The servers use TLS among each other.
+    /// clients connect to the Service of that name. The servers use quorum TLS.
     ///
-    /// @param secret name of a Secret with `tls.pem`, a private key and its certificate, and
-    ///   `ca.crt`
+    /// @param secret name of a Secret with `tls.pem` (a private key and its certificate) and
+    ///     `ca.crt`
     public void startZooKeeper(String secret) {
         Path archive = folder.resolve("zookeeper.tar");
         ZooKeeperImage.write(settings.image("ensemble-server"), archive);
@@ -410,7 +405,7 @@ public final class Scenario implements AutoCloseable {
     }
 
     /// Adds the state of the ensembles to a failure. If the cluster has lost a node that the
-    /// scenario relied on, the failure says nothing about the product, and the test is aborted.
+    /// scenario relied on, the product is not at fault, and the test is aborted.
     Throwable explained(Throwable failure) {
         try {
             List<String> lost = hasNodeFaults ? List.of() : lostNodes();

@@ -88,7 +88,7 @@ public final class ScenarioExtension
         };
     }
 
-    /// Returns the name for folder and namespace, such as `day-two` for `DayTwoIT`.
+    /// Returns the name for the directory and namespace, such as `day-two` for `DayTwoIT`.
     private static String name(ExtensionContext context) {
         return context.getRequiredTestClass()
                 .getSimpleName()

@@ -40,7 +40,7 @@ public record TlsProbe(
     /// Completes a TLS handshake. Uses TLS 1.2, in which the client learns during the handshake
     /// whether its certificate was accepted. With 1.3 it would learn that only from a later read.
     ///
-    /// @throws IOException if either side refuses the handshake
+    /// @throws IOException if either side rejects the handshake
     public void handshake(String pod, int port) throws IOException, GeneralSecurityException {
         try (LocalPortForward to = to(pod, port);
                 SSLSocket socket = open(to)) {
@@ -49,10 +49,10 @@ public record TlsProbe(
         }
     }
 
-    /// Sends `srvr` by TLS.
+    /// Sends `srvr` over TLS.
     ///
     /// @return the member's certificate
-    /// @throws IOException if it does not answer
+    /// @throws IOException if it does not respond
     public X509Certificate requestByTls(String pod, int port)
             throws IOException, GeneralSecurityException {
         try (LocalPortForward to = to(pod, port);
@@ -69,7 +69,7 @@ public record TlsProbe(
 
     /// Sends `srvr` in plaintext.
     ///
-    /// @return the answer; empty if there is none
+    /// @return the response; empty if there is none
     public String requestInPlaintext(String pod, int port) {
         try (LocalPortForward to = to(pod, port);
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), to.getLocalPort())) {

@@ -23,12 +23,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 
-/// An image with a real ZooKeeper server: the server's image, whose Java runtime fits, and one more
-/// layer with ZooKeeper's jars from the test class path.
+/// An image with a real ZooKeeper server: our server's image, for its Java runtime, plus one layer
+/// with ZooKeeper's jars from the test class path.
 final class ZooKeeperImage {
     static final String NAME = "localhost/ensemble-e2e-zookeeper:1";
 
-    /// Start of the command of its pods; arguments of [ZooKeeperPod] follow.
+    /// Prefix of the pods' command; the arguments of [ZooKeeperPod] follow.
     static final List<String> COMMAND =
             List.of(
                     "/opt/ensemble/lib/runtime/bin/java",

@@ -19,8 +19,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 
-/// A backup is taken under load to a volume claim. Then the ensemble and all its volumes are
-/// deleted, and a new ensemble starts from the backup.
+/// Takes a backup to a PVC under load. Then the ensemble and all its volumes are deleted, and a new
+/// ensemble starts from the backup.
 @ExtendWith(ScenarioExtension.class)
 class BackupIT {
     private static final String CLAIM =

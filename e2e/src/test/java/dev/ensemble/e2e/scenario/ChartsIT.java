@@ -24,10 +24,10 @@ import java.util.List;
 
 /// Renders the charts and compares them with golden files. Needs Helm, but no cluster.
 ///
-/// The values for each golden file are beside it. Rendered files are saved in `target/charts`, to
+/// The values for each golden file are next to it. Rendered files are saved in `target/charts`, to
 /// be copied after an intended change.
 class ChartsIT {
-    /// Kubernetes version that Helm assumes, since it asks no cluster.
+    /// Kubernetes version that Helm assumes, since it contacts no cluster.
     private static final String KUBERNETES = "1.34.0";
 
     private final Settings settings = Settings.of(System.getenv());
@@ -96,8 +96,7 @@ class ChartsIT {
         assertEquals(0, linted.code(), linted::output);
     }
 
-    /// If Helm deleted a resource definition with the chart, Kubernetes would delete every
-    /// Ensemble.
+    /// If Helm deleted a CRD with the chart, Kubernetes would delete every Ensemble.
     @Test
     void definitionsAreKeptWhenTheChartGoes() {
         Helm.Outcome with = render("ensemble-operator", "--show-only", "templates/crds.yaml");

@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Changes that need no restart, under load: limits in the configuration, a value that the server
-/// would refuse, and the superuser's Secret, which is missing at first.
+/// would reject, and the superuser's Secret, which is missing at first.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
@@ -40,7 +40,7 @@ class ConfigReloadIT {
     private static final String SECRET = "orders-super";
     private static final String MINE = "/mine";
 
-    /// The longer heartbeat time-out is for busy machines.
+    /// The longer heartbeat timeout is for busy machines.
     private static final String SPEC =
             """
             replicas: 3
@@ -67,7 +67,6 @@ class ConfigReloadIT {
         story.assertHealthy(ensemble, MEMBERS, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble) {
         private void config(String live) {
             ensemble.setSpecField(
@@ -90,7 +89,7 @@ class ConfigReloadIT {
             story.report().say("new limits are in force after " + Report.seconds(took));
         }
 
-        /// A value that servers would refuse must not reach their configuration, so that a
+        /// A value that servers would reject must not reach their configuration, so that a
         /// restarted member still starts.
         void refusal() {
             config("\"maxClientCnxns\":\"many\"");
@@ -166,7 +165,7 @@ class ConfigReloadIT {
             String ask() throws Exception;
         }
 
-        /// Returns the answer, or the exception as text. A connection may break on a busy machine.
+        /// Returns the result, or the exception as text. A connection may break on a busy machine.
         private static String says(Asked question) {
             try {
                 return question.ask();

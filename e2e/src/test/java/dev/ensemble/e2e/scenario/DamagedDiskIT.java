@@ -17,9 +17,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 import java.time.Duration;
 
-/// The disk of a stopped member is damaged: the end of its log, the middle of it, the whole log, or
-/// its snapshots. One member gets the identity of another. Members recover their data from the
-/// others or refuse to start, and clients see no error.
+/// Corrupts the disk of a stopped member: the end of its log, the middle of it, the whole log, or
+/// its snapshots. One member gets the identity of another. Members either recover their data from
+/// the others or fail to start, and clients see no error.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 @ResourceLock(Scenario.NODES)
@@ -54,10 +54,9 @@ class DamagedDiskIT {
         story.report().say("all members have the digest " + ensemble.awaitSameDigest());
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients, Faults faults) {
         /// Runs a shell command on a member's node while the member is stopped. `D` is its data
-        /// folder.
+        /// directory.
         private void whileDown(String pod, String command) {
             String node = faults.node(pod);
             String folder = faults.folder(pod);
@@ -66,7 +65,7 @@ class DamagedDiskIT {
             faults.cordon(node, true);
             try {
                 faults.delete(pod);
-                // Kubelet removes a pod only after its containers have ended.
+                // Kubelet removes a pod only after its containers have exited.
                 Await.until(
                         pod + " to be gone",
                         Scenario.TIMEOUT,
@@ -100,7 +99,7 @@ class DamagedDiskIT {
             assertEquals(incarnation, incarnation(pod), "an incomplete record is not a loss");
         }
 
-        /// The member gets what it has lost from the leader. It still knows what it has promised.
+        /// The member fetches the lost data from the leader. It still remembers its promises.
         void lost(String pod, String what, String command) {
             String incarnation = incarnation(pod);
             whileDown(pod, command);

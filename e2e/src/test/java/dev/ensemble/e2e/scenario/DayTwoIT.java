@@ -24,8 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// Operation after the installation: an ensemble scales between 1 and 5 members under load,
-/// hibernates and resumes, and is recovered after a permanent loss of its majority.
+/// Day-two operations: an ensemble scales between 1 and 5 members under load, hibernates and
+/// resumes, and is recovered after a permanent loss of its majority.
 @ExtendWith(ScenarioExtension.class)
 class DayTwoIT {
     @Test
@@ -49,7 +49,6 @@ class DayTwoIT {
         story.assertHealthy(ensemble, 3, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble) {
         void scale(Clients clients, int replicas) {
             long failed = clients.failed();
@@ -74,7 +73,7 @@ class DayTwoIT {
                     "all members to end",
                     Scenario.TIMEOUT,
                     () -> ensemble.pods().isEmpty() ? "" : ensemble.uids().keySet() + " are there");
-            // The data follows the Ensemble, and must survive its StatefulSet.
+            // The data's lifetime is tied to the Ensemble, so it must survive the StatefulSet.
             story.kubectl("delete", "sts", ensemble.name());
             ensemble.setSpecField("storage", "{\"retention\": {\"whenDeleted\": \"Retain\"}}");
             ensemble.setSpecField("hibernate", "false");
@@ -136,7 +135,7 @@ class DayTwoIT {
         }
 
         /// Approves the current plan. The plan changes when members report new facts, so this is
-        /// repeated until the approval counts.
+        /// retried until the approval is accepted.
         private String approve() {
             if (!recovery("status", "phase").equals("Planned")) {
                 return "";

@@ -40,8 +40,8 @@ class DrainIT {
                 "skipped: the cluster has fewer than three nodes");
         EnsembleView ensemble =
                 story.apply(
-                        // A name of its own: `kubectl drain` evicts all matching pods on the node,
-                        // also those of other scenarios.
+                        // The name is unique because `kubectl drain` evicts all matching pods on
+                        // the node, including those of other scenarios.
                         "drained",
                         """
                         replicas: 3
@@ -60,7 +60,6 @@ class DrainIT {
         story.assertHealthy(ensemble, MEMBERS, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients, Faults faults) {
         /// Returns the member on each node.
         Map<String, String> nodes() {
@@ -122,7 +121,7 @@ class DrainIT {
                                         .forEach(gone::add);
                                 return gone.size() > so ? "" : "no eviction was allowed";
                             });
-                    // Repeat the evictions of the other members while this one is down.
+                    // Retry the evictions of the other members while this one is down.
                     for (int i = 0; i < 20; i++) {
                         List<String> more =
                                 nodes.values().stream()

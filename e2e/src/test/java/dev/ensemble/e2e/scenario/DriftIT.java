@@ -26,17 +26,17 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/// Seeded pod templates against a real API server, which drops, defaults and normalizes their
-/// values. After one apply the operator has nothing more to do, and whatever is removed from the
-/// spec leaves the StatefulSet. The ensemble hibernates, so no pod is created.
+/// Applies seeded pod templates to a real API server, which drops, defaults and normalizes their
+/// values. After one apply the operator must have nothing more to do, and whatever is removed from
+/// the spec must disappear from the StatefulSet. The ensemble hibernates, so no pod is created.
 @ExtendWith(ScenarioExtension.class)
 class DriftIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int SEEDS = Integer.getInteger("ensemble.seeds", 4);
     private static final int PARTS_PER_TEMPLATE = 6;
 
-    /// Fields of a pod; those below `server` go to that container. A part with `@` gets a marker
-    /// there, which the stored StatefulSet must contain exactly as long as the spec has the part.
+    /// Pod fields; those under `server` go to that container. An `@` in a part is replaced by a
+    /// marker, which the stored StatefulSet must contain exactly as long as the spec has the part.
     private static final List<String> PARTS =
             List.of(
                     "hostNetwork: false",

@@ -73,7 +73,7 @@ class FaultyApiServerIT {
         return Integer.parseInt(counted.getProperty(name));
     }
 
-    /// Returns uids of the volume claims by name.
+    /// Returns the uids of the PVCs by name.
     private static Map<String, String> claims(Scenario story) {
         Map<String, String> claims = new TreeMap<>();
         for (PersistentVolumeClaim claim :
@@ -87,7 +87,6 @@ class FaultyApiServerIT {
         return claims;
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients, PodHistory diary) {
         /// Scales from 3 to 5 and back, then restarts all members. Each pod may be replaced only
         /// once.

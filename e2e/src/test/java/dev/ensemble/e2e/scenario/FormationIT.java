@@ -33,7 +33,6 @@ class FormationIT {
         steps.five();
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story) {
         private static final String SPEC =
                 "{replicas: 3, config: {heartbeatTimeoutMillis: \"2000\"}, update:"

@@ -23,18 +23,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// The disk of one member fills up, then the disks of all members. Each time the volumes grow,
-/// first while members run, then while they are hibernated.
+/// The disk of one member fills up, then the disks of all members. Each time the volumes are
+/// expanded, first while members run, then while they are hibernated.
 ///
-/// The test cluster's volumes are folders without a size limit. So each member gets its own file
-/// system, in which a large file stands for the space that the volume does not have yet.
+/// The test cluster's volumes are directories without a size limit. So each member gets its own
+/// file system, in which a large file stands for the space that the volume does not have yet.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 class FullDiskIT {
     private static final int MEMBERS = 3;
 
-    /// Mounts a new file system over the folder `F` and copies its content. `--sparse=never` keeps
-    /// reserved files at their full size.
+    /// Mounts a new file system over the directory `F` and copies its content. `--sparse=never`
+    /// keeps preallocated files at their full size.
     private static final String OWN_FILE_SYSTEM =
             """
             truncate -s 1536M "$F.img"
@@ -84,9 +84,7 @@ class FullDiskIT {
     /// Location of a member's data.
     private record Disk(String node, String folder) {}
 
-    /// Steps of the scenario.
-    ///
-    /// @param disks disks by pod name
+    /// @param disks by pod name
     private record Steps(Scenario story, EnsembleView ensemble, Map<String, Disk> disks) {
         private void on(Disk disk, String command) {
             story.cluster()
@@ -155,7 +153,7 @@ class FullDiskIT {
                                     .formatted(full, Report.seconds(took)));
         }
 
-        /// With all disks full, writes that need space are refused and reads continue.
+        /// With all disks full, writes that need space are rejected and reads continue.
         void allRunFull() {
             story.plugin("cli", ensemble.name(), "create", "/before", "here");
             disks.values().forEach(disk -> on(disk, FILL));

@@ -34,13 +34,13 @@ class InstallationIT {
     private static final String NAME = "orders";
     private static final int LOOKS_IN_A_MINUTE = 6;
 
-    /// Five minutes: on a busy machine probes may fail, which causes writes.
+    /// Allows five minutes, because probes may fail on a busy machine, which causes writes.
     private static final int MAX_LOOKS = 30;
 
     @Test
     void ensembleIsInstalledAndSurvivesFaults(Scenario story) {
-        // The longer heartbeat time-out is for busy machines. The JVM options are the defaults of
-        // users.
+        // The longer heartbeat timeout is for busy machines. The JVM options are the product's
+        // defaults.
         EnsembleView ensemble =
                 story.apply(
                         NAME,
@@ -90,10 +90,10 @@ class InstallationIT {
         assertEquals(MEMBERS, ensemble.status().path("members").size());
     }
 
-    /// Waits until nothing of ours has been written to for a minute, except the operator's Lease.
+    /// Waits until none of our objects has been written for a minute, except the operator's Lease.
     ///
     /// Kubernetes updates endpoints and events after the pods are ready, and the status has rates
-    /// of the last minute, which have to be zero. Each such write begins the minute anew.
+    /// over the last minute, which must drop to zero. Each such write restarts the minute.
     private static void idleMinute(Scenario story, EnsembleView ensemble) {
         ApiWrites writes = ApiWrites.now(story.client());
         ResourceVersions before = versions(story);
@@ -127,7 +127,7 @@ class InstallationIT {
         return ResourceVersions.now(story.client(), story.namespace(), Operator.NAMESPACE);
     }
 
-    /// Steps of the scenario, under load.
+    /// All steps run under load.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
         String follower() {
             String leader = ensemble.leader();

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Rolling restarts with failures: the leader fails, there is no leader at the start, the operator
-/// fails and another takes over, and the API server refuses requests.
+/// fails and another takes over, and the API server rejects requests.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 class InterruptedRolloutIT {
@@ -41,7 +41,6 @@ class InterruptedRolloutIT {
         story.assertHealthy(ensemble, MEMBERS, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
         void leaderFails() {
             Map<String, String> before = ensemble.requestRestart();
@@ -86,8 +85,8 @@ class InterruptedRolloutIT {
             rolled("%s failed, of %d operators".formatted(holder, operators.size()), before);
         }
 
-        /// The API server refuses all evictions and changes for half a minute: a webhook that does
-        /// not answer lets each such request fail with 500.
+        /// The API server rejects all evictions and changes for half a minute: an unresponsive
+        /// webhook makes each such request fail with 500.
         void apiServerFails() {
             story.applyYaml(
                     """

@@ -47,7 +47,6 @@ class KilledMembersIT {
         story.assertHealthy(ensemble, MEMBERS, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients, Faults faults) {
         List<String> followers() {
             String leader = ensemble.leader();

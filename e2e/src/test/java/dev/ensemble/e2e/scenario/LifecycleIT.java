@@ -20,8 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// Ensembles are deleted and created again over their retained volumes, also while the operator is
-/// not running. Others delete their volumes, or find a volume of another ensemble.
+/// Ensembles are deleted and recreated over their retained volumes, also while the operator is not
+/// running. Other ensembles delete their volumes, or find a volume of a different ensemble.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 class LifecycleIT {
@@ -36,7 +36,6 @@ class LifecycleIT {
         steps.volumesGoToo();
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story) {
         private static final String SPEC =
                 "{replicas: 3, config: {heartbeatTimeoutMillis: \"2000\"}, update:"
@@ -151,7 +150,7 @@ class LifecycleIT {
                     .toList();
         }
 
-        /// The claims of `orders` still exist. One of them gets the id of another ensemble.
+        /// The PVCs of `orders` still exist. One of them gets the id of another ensemble.
         void foreignVolumes() {
             assertEquals(3, claims("orders").size(), "volumes are kept");
             String id =

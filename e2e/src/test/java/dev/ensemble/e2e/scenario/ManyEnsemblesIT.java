@@ -30,9 +30,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Fifty ensembles under one operator: measures its memory, then upgrades operator and resource
-/// definitions. No member may restart. Most of the ensembles are hibernated, since no test machine
-/// has room for all members.
+/// Runs fifty ensembles under one operator: measures its memory, then upgrades the operator and the
+/// CRDs. No member may restart. Most of the ensembles are hibernated, since no test machine has
+/// room for all members.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 @Isolated
@@ -103,7 +103,7 @@ class ManyEnsemblesIT {
         return story.client().apiextensions().v1().customResourceDefinitions().withName(DEFINITION);
     }
 
-    /// Returns the fields of `spec` in the installed definition.
+    /// Returns the fields of `spec` in the installed CRD.
     private static Set<String> fields(Scenario story) {
         return Objects.requireNonNull(
                         definition(story)
@@ -118,7 +118,7 @@ class ManyEnsemblesIT {
                 .keySet();
     }
 
-    /// Installs an old definition of `Ensemble`, without fields for TLS, backups and reloadable
+    /// Installs an old `Ensemble` CRD, without fields for TLS, backups and reloadable
     /// configuration. Helm replaces it with the current one when it upgrades the operator.
     private static void earlierDefinition(Scenario story) {
         CustomResourceDefinition earlier =

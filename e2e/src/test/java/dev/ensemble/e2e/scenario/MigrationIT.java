@@ -23,8 +23,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// A running ZooKeeper moves to an ensemble by the commands of `docs/migrate-kubernetes.md`, after
-/// a first try that was undone. Its clients keep the connect string and their sessions.
+/// Migrates a running ZooKeeper to an ensemble with the commands of `docs/migrate-kubernetes.md`,
+/// after a first attempt that is rolled back. Its clients keep the connect string and their
+/// sessions.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 class MigrationIT {
@@ -134,7 +135,7 @@ class MigrationIT {
                 .create();
     }
 
-    /// A client whose connect string names ZooKeeper's pods gets to the members.
+    /// A client whose connect string names ZooKeeper's pods reaches the members.
     private static void connectByOldNames(Scenario story) {
         Await.until(
                 "the old names",

@@ -35,7 +35,7 @@ class NamespacedOperatorIT {
         assertEquals(3, clusterRoles(story).size(), "cluster roles of an installation for all");
         story.operator().install("watchNamespaces={" + story.namespace() + "}");
         assertEquals(List.of(), clusterRoles(story), "those of a namespaced one");
-        // Members with certificates of the operator need its permission for Secrets.
+        // Operator-issued certificates require the operator's permission for Secrets.
         EnsembleView ensemble =
                 story.apply("orders", "{replicas: 1, tls: {peer: {mode: Disabled}}}");
         story.awaitHealthy(ensemble, 1);

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 import java.time.Duration;
 import java.util.Map;
 
-/// Clients continue while packets are lost: from the leader to one follower, 30 % on one node,
-/// between operator and members, and between operator and API server. An operator without
-/// connection changes nothing. `NodeFailureIT` disconnects the leader completely.
+/// Clients continue while packets are lost: from the leader to one follower, 30% on one node,
+/// between operator and members, and between operator and API server. A disconnected operator
+/// changes nothing. `NodeFailureIT` disconnects the leader completely.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 @Isolated
@@ -55,9 +55,8 @@ class NetworkIT {
         story.assertHealthy(ensemble, MEMBERS, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
-        /// Drops the packets that a node forwards and that match.
+        /// Drops the matching packets that a node forwards.
         private void lose(String node, String match) {
             try {
                 nft(
@@ -157,7 +156,7 @@ class NetworkIT {
                     .getFirst();
         }
 
-        /// The state of members that do not answer is unknown, so the operator must not restart
+        /// The state of members that do not respond is unknown, so the operator must not restart
         /// any.
         void withoutMembers() {
             Pod operator = operator();

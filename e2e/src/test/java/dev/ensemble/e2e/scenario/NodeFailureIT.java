@@ -79,7 +79,6 @@ class NodeFailureIT {
                         "{\"spec\":{\"taints\":%s}}".formatted(taints));
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
         /// Returns the member on each node.
         Map<String, String> nodes() {
@@ -104,7 +103,7 @@ class NodeFailureIT {
                     .orElseThrow();
         }
 
-        /// Hands over leadership to the member on the node that will fail.
+        /// Transfers leadership to the member on the node that will fail.
         void lead() {
             String pod = Objects.requireNonNull(nodes().get(victim()));
             if (!pod.equals(ensemble.leader())) {
@@ -121,7 +120,7 @@ class NodeFailureIT {
                     () -> ensemble.leader().equals(pod) ? "" : ensemble.leader());
         }
 
-        /// Lets a node with a member fail for a while.
+        /// Makes a member's node fail for a while.
         void fault(String what, NodeAction off, NodeAction on) {
             String node = victim();
             String pod = Objects.requireNonNull(nodes().get(node));
@@ -150,8 +149,8 @@ class NodeFailureIT {
             back("%s, with %s, %s".formatted(node, role, what));
         }
 
-        /// Marks a node without power as out of service. Kubernetes creates the member's pod again
-        /// at once, but the pod has to wait for the node with its volume. The member keeps its
+        /// Marks a powered-off node as out of service. Kubernetes recreates the member's pod
+        /// immediately, but the pod has to wait for the node with its volume. The member keeps its
         /// vote.
         void outOfService() {
             String node = victim();

@@ -46,7 +46,6 @@ class ObserversIT {
         story.assertHealthy(ensemble, 3, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
         void come() {
             Map<String, String> voters = ensemble.uids();

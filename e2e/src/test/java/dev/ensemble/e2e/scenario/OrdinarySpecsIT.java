@@ -102,7 +102,7 @@ class OrdinarySpecsIT {
                 .getFrom();
     }
 
-    /// The operator meets both resources in a watch first, and after its restart in a list.
+    /// The operator first sees both resources in a watch, and after its restart in a list.
     @Test
     void newerCrdAndUnreadableSpecAffectNoOtherEnsemble(Scenario story) throws IOException {
         patchCrd(story, "\"op\": \"add\", \"value\": {\"type\": \"integer\", \"default\": 1}");

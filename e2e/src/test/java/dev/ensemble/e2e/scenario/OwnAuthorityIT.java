@@ -25,9 +25,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// An ensemble changes from plaintext to TLS with the operator's own certificate authority, under
-/// load. Then certificates are renewed and the authority is rotated, without restarts and failed
-/// requests. Finally the port for plaintext closes.
+/// An ensemble changes from plaintext to TLS with the operator's own CA, under load. Then
+/// certificates are renewed and the CA is rotated, without restarts or failed requests. Finally the
+/// plaintext port is closed.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 class OwnAuthorityIT {
@@ -54,9 +54,7 @@ class OwnAuthorityIT {
         story.assertHealthy(ensemble, 3, 0);
     }
 
-    /// Steps of the scenario.
-    ///
-    /// @param trustFile PEM file with the certificate authorities that clients trust
+    /// @param trustFile PEM file with the CAs that clients trust
     private record Steps(Scenario story, EnsembleView ensemble, Path trustFile) {
         void toTls(Clients clients) {
             tls("{\"peer\": {}, \"client\": {}, \"authority\": {\"overlap\": \"0s\"}}");
@@ -145,10 +143,9 @@ class OwnAuthorityIT {
             ensemble.setSpecField("tls", json);
         }
 
-        /// Copies the current certificate authorities to the clients' file, which they read for
-        /// each connection.
+        /// Copies the current CAs to the clients' file, which they read for each connection.
         ///
-        /// @return the certificate authorities in PEM
+        /// @return the CAs in PEM
         String trust() {
             String trusted =
                     Objects.requireNonNull(

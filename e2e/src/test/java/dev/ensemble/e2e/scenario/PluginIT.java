@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Commands that people type: `kubectl wait`, `describe`, `explain` and every command of `kubectl
+/// Commands that users type: `kubectl wait`, `describe`, `explain` and every command of `kubectl
 /// ensemble`, for a healthy ensemble, one that cannot start, and one that does not exist.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
@@ -46,7 +46,6 @@ class PluginIT {
         steps.whatIsWrong();
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble) {
         private static void says(String output, String... parts) {
             for (String part : parts) {
@@ -96,7 +95,7 @@ class PluginIT {
             says(text, "orders-0", "orders-1", "orders-2", "leader", "follower");
             JsonNode json = JSON.readTree(story.plugin("status", ensemble.name(), "-o", "json"));
             assertEquals("orders-2", json.path("members").path(2).path("name").asText());
-            // The command exits with another code than 0 while there are problems.
+            // The command exits with a non-zero code while there are problems.
             Await.until(
                     "kubectl ensemble why to list no problems",
                     Scenario.TIMEOUT,

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.time.Duration;
 
-/// A namespace whose ResourceQuota wants limits of CPU and memory for every container. The
+/// A namespace whose ResourceQuota requires CPU and memory limits for every container. The
 /// condition names the missing field; once it is set, members start and a backup Job runs.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)

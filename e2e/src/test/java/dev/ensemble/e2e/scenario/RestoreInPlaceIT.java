@@ -99,7 +99,7 @@ class RestoreInPlaceIT {
                 .require();
     }
 
-    /// Returns the nodes that can mount a claim's volume.
+    /// Returns the nodes that can mount a PVC's volume.
     private static @Nullable VolumeNodeAffinity where(Scenario story, String claim) {
         String volume =
                 story.client()

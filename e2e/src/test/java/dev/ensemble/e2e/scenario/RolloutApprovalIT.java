@@ -43,7 +43,6 @@ class RolloutApprovalIT {
         story.assertHealthy(ensemble, MEMBERS, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
         void manual() {
             ensemble.setSpecField("update", "{\"strategy\":\"Manual\"}");

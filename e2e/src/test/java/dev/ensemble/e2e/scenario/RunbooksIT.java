@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Every command of `docs/troubleshooting.md` works as it stands there, in the order of the page.
-/// After those that restart members, the ensemble becomes healthy again. The API server also
-/// validates the manifests in `examples/kubernetes`.
+/// Every command of `docs/troubleshooting.md` works as written, in the order of the page. After
+/// those that restart members, the ensemble becomes healthy again. The API server also validates
+/// the manifests in `examples/kubernetes`.
 @ExtendWith(ScenarioExtension.class)
 class RunbooksIT {
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
@@ -91,7 +91,7 @@ class RunbooksIT {
         }
     }
 
-    /// Returns the commands for a cluster. Those for hosts without Kubernetes name no `kubectl`.
+    /// Returns the commands for a cluster. Those for hosts without Kubernetes do not use `kubectl`.
     private static List<String> commands(Scenario story) throws IOException {
         String page = Files.readString(story.settings().home().resolve("docs/troubleshooting.md"));
         return BLOCK.matcher(page)
@@ -101,7 +101,7 @@ class RunbooksIT {
                 .toList();
     }
 
-    /// The operator under test has another release name than the one in the manual.
+    /// The operator under test has a different release name than the one in the manual.
     private static String replaced(String command, Map<String, String> names) {
         return PLACEHOLDER
                 .matcher(command)

@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// Scaling with obstacles: an even number of members is refused, no node accepts new members, the
+/// Scaling with obstacles: an even number of members is rejected, no node accepts new members, the
 /// leader is among the removed members, a remaining member is down, and a rolling restart is in
 /// progress.
 @Tag("long")
@@ -48,7 +48,6 @@ class ScalingIT {
         story.assertHealthy(ensemble, 3, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
         void evenNumber() {
             IllegalStateException refusal =

@@ -18,9 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Rolling restarts that cannot continue: an image that does not exist, a start that crashes, a
-/// quota that refuses the next pod. At most one member is down, and correcting the cause is enough
-/// to continue.
+/// Rolling restarts that cannot continue: a missing image, a crash at startup, a quota that denies
+/// the next pod. At most one member is down, and fixing the cause is enough to continue.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 class StuckRolloutIT {
@@ -43,7 +42,6 @@ class StuckRolloutIT {
         story.assertHealthy(ensemble, MEMBERS, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
         void badImage() {
             Map<String, String> before = ensemble.uids();
@@ -65,7 +63,7 @@ class StuckRolloutIT {
             rollsOn("the option", before, 1);
         }
 
-        /// The quota keeps the three existing pods and refuses new ones.
+        /// The quota keeps the three existing pods and denies new ones.
         void quota() {
             story.applyYaml(
                     """
@@ -121,7 +119,7 @@ class StuckRolloutIT {
                     .say("%s: stopped after one member, and clients continued".formatted(what));
         }
 
-        /// After the correction the restart continues without a person deleting pods.
+        /// After the fix the restart continues, and no user has to delete pods.
         ///
         /// @param atLeast minimum number of restarted members
         private void rollsOn(String what, Map<String, String> before, int atLeast) {

@@ -38,8 +38,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
 
 /// An ensemble that accepts only TLS, with certificates from Secrets. Connections in plaintext,
-/// without a certificate, or with one of another authority are refused, and so is a member with a
-/// certificate for another name. Then certificates are renewed under load, without restarts and
+/// without a certificate, or with one from another CA are rejected, and so is a member with a
+/// certificate for another name. Then certificates are renewed under load, without restarts or
 /// failed requests.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
@@ -50,8 +50,8 @@ class TlsIT {
     private static final int PEER_PORT = 2888;
     private static final String STRANGER = "stranger.example";
 
-    /// The longer heartbeat time-out is for busy machines. The false member uses the configuration
-    /// of a real one, whose address it does not have, so members listen on all addresses.
+    /// The longer heartbeat timeout is for busy machines. The impostor uses the configuration of a
+    /// real member but does not have its address, so members listen on all addresses.
     private static final String SPEC =
             """
             replicas: 3
@@ -71,7 +71,6 @@ class TlsIT {
                 .tell();
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Certificates authority) {
         void tell() throws IOException, GeneralSecurityException {
             Map<String, String> peers =
@@ -125,7 +124,7 @@ class TlsIT {
             return "%s-client.%s.svc.cluster.local".formatted(NAME, story.namespace());
         }
 
-        /// Returns a certificate for this name from an authority with the same name as the trusted
+        /// Returns a certificate for this name from another CA with the same name as the trusted
         /// one.
         private Map<String, String> otherAuthority(String name) throws IOException {
             return new Certificates(story.folder().resolve("others")).sign(name);
@@ -182,7 +181,7 @@ class TlsIT {
                                     + " at all");
         }
 
-        /// Starts a pod with the image, configuration and trusted authority of a member, but with a
+        /// Starts a pod with the image, configuration and trusted CA of a member, but with a
         /// certificate for another name.
         private void impostorRefused() {
             secret("impostor", authority.sign(STRANGER));
@@ -238,7 +237,7 @@ class TlsIT {
             story.report().say("a pod with a certificate for another name was refused as a member");
         }
 
-        /// Waits until the false member logs why the others refuse it.
+        /// Waits until the impostor logs why the others reject it.
         private void refused(String why) {
             Await.until(
                     "the false member to log: " + why,
@@ -277,7 +276,7 @@ class TlsIT {
             assertEquals(0, clients.failed(), "failed requests");
         }
 
-        /// Returns the certificate that a member presents to a client with this trusted authority.
+        /// Returns the certificate that a member presents to a client that trusts this CA.
         private X509Certificate shown(Map<String, String> trusted)
                 throws IOException, GeneralSecurityException {
             return caller(trusted, null).requestByTls(NAME + "-0", SECURE_PORT);

@@ -53,9 +53,8 @@ class TwoVolumesIT {
         story.assertHealthy(ensemble, MEMBERS, 0);
     }
 
-    /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble) {
-        /// Deletes one of a follower's two claims. The member cannot use the other volume alone and
+        /// Deletes one of a follower's two PVCs. The member cannot use the other volume alone and
         /// gets all data from the leader.
         void lose(String template, Clients clients) {
             String leader = ensemble.leader();

@@ -24,15 +24,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Ensembles, a backup and a schedule that the previous release made live on under today's
-/// operator. The upgrade of the operator restarts no member. Then the members move to today's
-/// server and back to the previous one, under load.
+/// Ensembles, a backup and a schedule that the previous release created keep working under the new
+/// operator. Upgrading the operator restarts no member. Then the members are upgraded to the new
+/// server and downgraded again, under load.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 @Isolated
 class UpgradeIT {
-    /// Only fields that the previous release has. The longer heartbeat time-out and the JVM option
-    /// are for busy machines.
+    /// Uses only fields that the previous release has. The longer heartbeat timeout and the JVM
+    /// option are for busy machines.
     private static final String RESOURCES =
             """
             apiVersion: ensemble.dev/v1alpha1
@@ -124,8 +124,6 @@ class UpgradeIT {
         story.assertHealthy(steps.view("secure"), 3, 0);
     }
 
-    /// Steps of the scenario.
-    ///
     /// @param previous version of the previous release
     private record Steps(Scenario story, String previous) {
         EnsembleView view(String name) {
@@ -136,8 +134,8 @@ class UpgradeIT {
             VOTERS.forEach((name, voters) -> story.awaitHealthy(view(name), voters));
         }
 
-        /// Replaces the operator and its definitions. No member may restart, and every resource
-        /// must be valid.
+        /// Replaces the operator and its CRDs. No member may restart, and every resource must be
+        /// valid.
         void upgradeOperator() {
             Map<String, String> pods = pods();
             Map<String, Long> generations = generations();
@@ -155,7 +153,7 @@ class UpgradeIT {
                                     ? ""
                                     : "a StatefulSet is as before");
             awaitAllHealthy();
-            // Long enough for a restart that the new operator would begin.
+            // Long enough to notice a restart that the new operator would start.
             Await.sleep(Duration.ofSeconds(30));
             awaitAllHealthy();
             assertEquals(pods, pods(), "no member restarts");
@@ -167,14 +165,14 @@ class UpgradeIT {
                         assertEquals(
                                 previous, ensemble.status().at("/version/current").asText(), name);
                     });
-            // Any change of a resource is checked against the new definition as a whole.
+            // On any change, the whole resource is validated against the new CRD.
             story.applyYaml(RESOURCES);
             story.kubectl(
                     "label", "ensemble,ensemblebackup,ensemblebackupschedule", "--all", "seen=1");
             story.report().say("operator upgraded: no member restarted");
         }
 
-        /// Moves the members to today's server, back, and forth again.
+        /// Upgrades the members to the new server, downgrades them, and upgrades them again.
         void upgradeMembers(Clients clients) {
             for (String version :
                     List.of(story.settings().version(), previous, story.settings().version())) {
@@ -197,7 +195,7 @@ class UpgradeIT {
             }
         }
 
-        /// A requested restart moves members whose spec names no version to today's server.
+        /// A requested restart upgrades members whose spec names no version to the new server.
         void upgradeWithTls() {
             EnsembleView ensemble = view("secure");
             Path trusted = story.folder().resolve("trusted.pem");

@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// Two applications share an ensemble. Each connects by its own Secret, and cannot read the data of
-/// the other. Then one gets another password, one is deleted with its data, and one without.
+/// Two applications share an ensemble. Each connects with its own Secret and cannot read the
+/// other's data. Then one gets a new password, one is deleted with its data, and one without.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 class ZnodeIT {
@@ -140,7 +140,7 @@ class ZnodeIT {
         return entries;
     }
 
-    /// Runs a command of the command line in a member's pod, as the application of a Secret.
+    /// Runs a CLI command in a member's pod, as the application that a Secret belongs to.
     ///
     /// @return output and errors
     private static String run(Scenario story, Map<String, String> secret, String command) {

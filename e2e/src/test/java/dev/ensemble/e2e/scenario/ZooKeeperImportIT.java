@@ -34,8 +34,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// The volumes of three stopped ZooKeeper servers, each on its own node as Bitnami's chart lays
-/// them out, become the data of a new ensemble. Every znode is there with all its fields, and a
-/// client's session goes on.
+/// them out, become the data of a new ensemble. Every znode is imported with all its fields, and a
+/// client's session survives.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 class ZooKeeperImportIT {
@@ -115,7 +115,7 @@ class ZooKeeperImportIT {
 
     /// Writes to a real ZooKeeper server, and stops it.
     ///
-    /// @param session to continue; null for a new one
+    /// @param session the session to resume; 0 for a new one
     private static Session write(Path folder, long session, byte[] password, int count)
             throws Exception {
         var server = new ZooKeeperServer(folder.toFile(), folder.toFile(), 30_000);
@@ -151,7 +151,7 @@ class ZooKeeperImportIT {
                 path, path.getBytes(StandardCharsets.UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
     }
 
-    /// Folder of a server's volume on a node.
+    /// Directory of a server's volume on a node.
     private record Volume(String node, String folder) {}
 
     private static List<Volume> volumes(Scenario story) {
@@ -234,7 +234,8 @@ class ZooKeeperImportIT {
         story.assertHealthy(orders, SERVERS, 0);
     }
 
-    /// The folders of servers on machines, copied by hand. The second server has a later snapshot.
+    /// Imports data directories that were copied manually from hosts. The second server has a later
+    /// snapshot.
     @Test
     void ensembleBeginsWithCopiesInABucket(Scenario story, @TempDir Path folder) throws Exception {
         story.cluster().requireLocalFiles();

@@ -23,7 +23,7 @@ final class Examples {
         }
     }
 
-    /// Connects with a retry policy, which repeats requests after a connection loss.
+    /// Connects with a retry policy, which retries requests after a connection loss.
     static CuratorFramework connect(String hosts) throws InterruptedException {
         CuratorFramework client =
                 CuratorFrameworkFactory.builder()

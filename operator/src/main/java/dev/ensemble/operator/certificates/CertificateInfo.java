@@ -23,8 +23,8 @@ import javax.security.auth.x500.X500Principal;
 /// The fields of a certificate that the operator needs.
 ///
 /// @param fingerprint SHA-256 in hexadecimal, as the servers report it
-/// @param subject distinguished name; each authority that the operator creates has a unique one
-/// @param issuer distinguished name of the authority that signed it
+/// @param subject distinguished name; each CA that the operator creates has a unique one
+/// @param issuer distinguished name of the CA that signed it
 /// @param names subject alternative names, sorted
 public record CertificateInfo(
         String fingerprint,
@@ -48,7 +48,7 @@ public record CertificateInfo(
                                 .toList());
     }
 
-    /// An IPv6 address has many spellings, and a certificate keeps none of them.
+    /// An IPv6 address has many textual forms, and a certificate preserves none of them.
     private static String canonical(String name) {
         return IPAddress.isValid(name) ? InetAddress.ofLiteral(name).getHostAddress() : name;
     }

@@ -46,10 +46,9 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.PBEParameterSpec;
 
-/// Creates certificate authorities and signs certificates, with P-256 keys and SHA-256 signatures.
+/// Creates CAs and signs certificates, with P-256 keys and SHA-256 signatures.
 public final class CertificateIssuer {
-    /// Largest difference between the clocks of two nodes. Certificates are valid from this long
-    /// before their creation.
+    /// Maximum clock skew between two nodes. Certificates are backdated by this much.
     static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
     private static final int SERIAL_BITS = 127;
@@ -66,10 +65,10 @@ public final class CertificateIssuer {
     /// A certificate and its private key, both in PEM.
     public record CertificateAndKey(String certificate, String key) {}
 
-    /// Returns a new, self-signed authority.
+    /// Returns a new, self-signed CA.
     ///
-    /// @param name name of the ensemble, for people. A random number in the subject keeps two
-    ///     authorities of one ensemble apart
+    /// @param name name of the ensemble, for display. A random number in the subject distinguishes
+    ///     two CAs of one ensemble
     public CertificateAndKey authority(String name, Instant now, Duration life) {
         BigInteger serial = serial();
         String number = serial.toString(36).substring(0, 12);
@@ -77,7 +76,7 @@ public final class CertificateIssuer {
         return make(subject, null, serial, List.of(), now, life);
     }
 
-    /// Returns a certificate with these subject alternative names, signed by an authority.
+    /// Returns a certificate with these subject alternative names, signed by a CA.
     public CertificateAndKey leaf(
             CertificateAndKey authority,
             String commonName,
@@ -239,7 +238,7 @@ public final class CertificateIssuer {
                             salt, ITERATIONS, new IvParameterSpec(random(BLOCK_BYTES)));
             Cipher cipher = Cipher.getInstance(ENCRYPTION);
             cipher.init(Cipher.ENCRYPT_MODE, secretKey(password), parameters);
-            // Java knows the object id of the scheme only by this name.
+            // Java knows the scheme's OID only by this name.
             AlgorithmParameters scheme = AlgorithmParameters.getInstance("PBES2");
             scheme.init(cipher.getParameters().getEncoded());
             return pem(

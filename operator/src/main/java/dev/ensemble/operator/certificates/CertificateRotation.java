@@ -12,22 +12,22 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// Decides which keys and certificates the Secrets of an ensemble should contain next. Apart from
-/// the generation of keys this is a pure function: the Secrets show what was done before, and the
-/// members report what they have loaded.
+/// key generation this is a pure function: the Secrets show what was done before, and the members
+/// report what they have loaded.
 ///
-/// An authority is replaced in three steps. Each begins when every member has loaded the result of
-/// the one before:
+/// A CA is rotated in three steps. Each starts when every member has loaded the result of the
+/// previous one:
 ///
-/// 1. The members trust the next authority beside the current one.
-/// 2. The next authority signs, and each member gets a new certificate.
-/// 3. The members no longer trust the previous authority.
+/// 1. The members trust the next CA in addition to the current one.
+/// 2. The next CA signs, and each member gets a new certificate.
+/// 3. The members no longer trust the previous CA.
 ///
-/// So two members accept each other's certificates at any time, whichever of them has loaded the
-/// newest files.
+/// So two members always accept each other's certificates, whichever of them has loaded the newest
+/// files.
 public final class CertificateRotation {
     static final Duration AUTHORITY_LIFE = Duration.ofDays(5 * 365L);
 
-    /// Replace an authority this long before it expires.
+    /// Rotate a CA this long before it expires.
     static final Duration RENEW_AUTHORITY_BEFORE = Duration.ofDays(365);
 
     static final Duration LEAF_LIFE = Duration.ofDays(90);
@@ -44,12 +44,11 @@ public final class CertificateRotation {
     ///
     /// @param name name of the ensemble, for the subject of its certificates
     /// @param certificateNames subject alternative names of each certificate, sorted, by file name
-    /// @param rotationRequest another value than the last one asks for a new authority; empty for
-    ///   no request
-    /// @param overlap time between the creation of a new authority and its first signature. Clients
-    ///   use it to learn of the authority; they report to nobody which ones they trust
+    /// @param rotationRequest a change of this value requests a new CA; empty for no request
+    /// @param overlap time between the creation of a new CA and its first signature. Clients need
+    ///     it to pick up the CA, since they do not report which CAs they trust
     /// @param passwords password of each private key, by file name; a key without one is not
-    ///   encrypted
+    ///     encrypted
     /// @param commonName common name of all certificates; null to derive one from name and file
     public record Requirements(
             String name,
@@ -59,12 +58,12 @@ public final class CertificateRotation {
             Map<String, String> passwords,
             @Nullable String commonName) {}
 
-    /// Certificates and authorities that the members report to have loaded.
+    /// Certificates and CAs that the members report as loaded.
     ///
     /// @param complete whether all members that run or should run have reported
     /// @param inUse fingerprints of the certificates in use, one for each member and kind of
-    ///   connection
-    /// @param trusted fingerprints of the trusted authorities, one set for each member
+    ///     connection
+    /// @param trusted fingerprints of the trusted CAs, one set for each member
     public record LoadedCertificates(
             boolean complete, List<String> inUse, List<Set<String>> trusted) {
         /// No member has reported.
@@ -74,10 +73,11 @@ public final class CertificateRotation {
 
     /// The next content of the Secrets.
     ///
-    /// @param change what changes, in words for people; null if nothing does
-    /// @param waitingFor what must become true before the next step of a replacement; null if none
-    ///   is under way
-    /// @param waitsForMembers whether the members must act, and not only time pass
+    /// @param change human-readable description of the change; null if nothing changes
+    /// @param waitingFor what must become true before the next step of a rotation; null if none is
+    ///     in progress
+    /// @param waitsForMembers whether that is an action of the members, and not only the passing of
+    ///     time
     public record Decision(
             TlsSecrets secrets,
             @Nullable String change,
@@ -90,7 +90,6 @@ public final class CertificateRotation {
         this.now = now;
     }
 
-    /// Returns the next content of the Secrets.
     public static Decision next(
             CertificateIssuer issuer,
             TlsSecrets secrets,
@@ -136,8 +135,8 @@ public final class CertificateRotation {
                             null,
                             "",
                             required.rotationRequest())
-                    // Without the authority's Secret its key is lost, but the members still trust
-                    // its certificate.
+                    // Without the CA's Secret its key is lost, but the members still trust its
+                    // certificate.
                     : with(
                             secrets,
                             trusted.getFirst(),
@@ -309,7 +308,7 @@ public final class CertificateRotation {
                 .anyMatch(each -> now.isAfter(each.notAfter().minus(remaining)));
     }
 
-    /// Returns the certificates of a PEM bundle, one by one.
+    /// Splits a PEM bundle into its certificates.
     private static List<String> splitBundle(String bundle) {
         List<String> each = new ArrayList<>();
         for (String part : bundle.split("(?=-----BEGIN CERTIFICATE-----)", -1)) {

@@ -15,7 +15,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /// Passwords of the members' private keys, one for each pod. They are derived from one seed, which
-/// is kept in two Secrets: a running member cannot get another password, so the loss of one Secret
+/// is kept in two Secrets: a running member cannot change its password, so the loss of one Secret
 /// must not change them.
 public final class KeyPasswords {
     /// Key of the seed in both Secrets. No pod has this name.
@@ -73,7 +73,7 @@ public final class KeyPasswords {
         return passwords;
     }
 
-    /// Returns entries of the authority's Secret, with the seed added.
+    /// Returns the entries of the CA's Secret, with the seed added.
     public Map<String, String> addTo(Map<String, String> authority) {
         Map<String, String> entries = new TreeMap<>(authority);
         entries.put(SEED, seed);

@@ -8,20 +8,18 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Content of the two Secrets with an ensemble's keys: the authority's Secret, which only the
-/// operator reads, and the members' Secret, which is mounted into their pods.
+/// Content of the two Secrets with an ensemble's keys: the CA's Secret, which only the operator
+/// reads, and the members' Secret, which is mounted into their pods.
 ///
-/// @param signingCertificate certificate of the authority that signs; null before there is one
-/// @param signingKey private key of that authority; null if it is lost. The authority is then still
-///   trusted, but cannot sign
-/// @param nextAuthority authority that will sign once all members trust it; null if none is
-///   prepared
-/// @param previousAuthorities certificates in PEM of the authorities that signed before and are
-///   still trusted; empty if there are none
+/// @param signingCertificate certificate of the signing CA; null before there is one
+/// @param signingKey private key of that CA; null if it is lost. The CA is then still trusted, but
+///     cannot sign
+/// @param nextAuthority CA that will sign once all members trust it; null if none is prepared
+/// @param previousAuthorities PEM certificates of earlier CAs that are still trusted; empty if
+///     there are none
 /// @param rotationRequest value of `spec.tls.authority.rotatedAt` that was last acted on; empty if
-///   there was none
-/// @param trustBundle certificates in PEM of the authorities that the members trust, as their
-///   Secret has it
+///     there was none
+/// @param trustBundle PEM certificates of the CAs that the members trust, as stored in their Secret
 /// @param certificates each member's certificate with its private key, by file name
 public record TlsSecrets(
         @Nullable String signingCertificate,
@@ -31,7 +29,7 @@ public record TlsSecrets(
         String rotationRequest,
         String trustBundle,
         Map<String, String> certificates) {
-    /// File in both Secrets with the trusted authorities.
+    /// File in both Secrets with the trusted CAs.
     public static final String TRUSTED = "ca.crt";
 
     private static final String CURRENT = "current.crt";
@@ -47,7 +45,7 @@ public record TlsSecrets(
 
     /// Returns the content of the two Secrets.
     ///
-    /// @param authority entries of the authority's Secret; empty if there is none
+    /// @param authority entries of the CA's Secret; empty if there is none
     /// @param members entries of the members' Secret; empty if there is none
     public static TlsSecrets of(Map<String, String> authority, Map<String, String> members) {
         Map<String, String> leaves = new TreeMap<>(members);
@@ -64,7 +62,7 @@ public record TlsSecrets(
                 leaves);
     }
 
-    /// Returns the entries of the authority's Secret.
+    /// Returns the entries of the CA's Secret.
     public Map<String, String> authorityEntries() {
         Map<String, String> entries = new TreeMap<>();
         put(entries, CURRENT, signingCertificate);
@@ -89,15 +87,14 @@ public record TlsSecrets(
         }
     }
 
-    /// Returns all authorities that members must trust: the current, the next and the previous
-    /// ones.
+    /// Returns all CAs that members must trust: the current, the next and the previous ones.
     String allAuthorities() {
         return (signingCertificate == null ? "" : signingCertificate)
                 + (nextAuthority == null ? "" : nextAuthority.certificate())
                 + previousAuthorities;
     }
 
-    /// Returns the authority that can sign; null if its key is lost.
+    /// Returns the CA that can sign; null if its key is lost.
     @Nullable CertificateAndKey signer() {
         return signingCertificate == null || signingKey == null
                 ? null

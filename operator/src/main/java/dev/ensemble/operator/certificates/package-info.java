@@ -1,5 +1,5 @@
-/// The certificate authority that the operator keeps for each ensemble, the certificates that it
-/// signs, and their renewal. Imports none of our other packages.
+/// The CA that the operator keeps for each ensemble, the certificates that it signs, and their
+/// renewal. Imports none of our other packages.
 ///
 /// Start reading at [CertificateRotation].
 @NullMarked

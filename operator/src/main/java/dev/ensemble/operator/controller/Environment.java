@@ -20,8 +20,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Map;
 
-/// What the controllers of recoveries, migrations, backups and znodes work with. They reach the
-/// cluster through it, so the simulation can run them.
+/// Dependencies of the recovery, migration, backup and znode controllers. They reach the cluster
+/// only through it, so the simulation can run them.
 ///
 /// @param address finds the admin port of a member's pod
 public record Environment(

@@ -20,7 +20,7 @@ public final class ApiErrors {
     private ApiErrors() {}
 
     /// Returns whether a failure usually disappears by the next attempt: the API server is busy,
-    /// starting or unreachable. It says nothing about the ensemble.
+    /// starting or unreachable. Such a failure implies nothing about the ensemble.
     public static boolean isTransient(Throwable failure) {
         return unwrap(failure) instanceof KubernetesClientException api
                 && (api.getCode() == TOO_MANY_REQUESTS

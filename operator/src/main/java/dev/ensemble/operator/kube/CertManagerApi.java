@@ -37,8 +37,8 @@ final class CertManagerApi {
                 .resource(certificate);
     }
 
-    /// Creates the `Certificate`, or updates it. It carries a hash of what was asked for, so that
-    /// fields which others add are no difference.
+    /// Creates or updates the `Certificate`. It carries a hash of the desired object, so that
+    /// fields added by others do not count as drift.
     static void request(KubernetesClient client, GenericKubernetesResource desired) {
         GenericKubernetesResource existing = resource(client, desired).get();
         if (existing == null) {

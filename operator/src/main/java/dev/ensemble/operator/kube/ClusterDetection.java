@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/// Finds out what kind of cluster the operator runs in. Needs no permission beyond those that every
-/// account has.
+/// Detects what kind of cluster the operator runs in. Needs only the permissions that every account
+/// has.
 public final class ClusterDetection {
     private static final Path RESOLVER = Path.of("/etc/resolv.conf");
     private static final String SERVICES = "svc.";

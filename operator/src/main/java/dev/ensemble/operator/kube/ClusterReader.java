@@ -55,7 +55,7 @@ public interface ClusterReader {
     Drift drift(HasMetadata desired, @Nullable HasMetadata existing);
 
     /// Returns whether the StatefulSet still has the version that was read. The API server compares
-    /// the versions itself, so the answer cannot be stale.
+    /// the versions itself, so the result cannot be stale.
     boolean isUnchanged(StatefulSet set);
 
     /// Returns the migration whose servers an Ensemble mirrors; null if there is none.
@@ -63,16 +63,17 @@ public interface ClusterReader {
 
     @Nullable Secret secret(String namespace, String name);
 
-    /// Returns the state of the Job with this one's name.
+    /// Returns the state of the Job with the same name.
     JobState job(Job desired);
 
     /// Returns the ensemble's restore and import Jobs that have succeeded.
     List<Job> completeRestoreJobs(String namespace, String ensemble);
 
-    /// Names another pod that uses a volume which the Job only reads; null if there is none.
+    /// Returns the name of another pod that uses a volume which the Job only reads; null if there
+    /// is none.
     @Nullable String sourceInUse(Job job);
 
-    /// Returns the state of cert-manager's `Certificate` with this one's name.
+    /// Returns the state of the cert-manager `Certificate` with the same name.
     CertificateFacts.IssueState certificate(GenericKubernetesResource desired);
 
     /// Returns the zone of a node; empty if it has none, or the operator may not read nodes.

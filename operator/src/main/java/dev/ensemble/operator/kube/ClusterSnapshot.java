@@ -37,14 +37,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The Kubernetes objects of one ensemble that decisions rest on. Before each change they are read
-/// from the API server: a stale cache could show a pod that no longer exists, or a volume that
-/// belongs to another member. A look that changes nothing uses the caches.
+/// The Kubernetes objects of one ensemble that decisions are based on. Before each change they are
+/// read from the API server: a stale cache could show a pod that no longer exists, or a volume that
+/// belongs to another member. A read-only pass uses the caches.
 ///
 /// @param members StatefulSet of the voters
 /// @param observers StatefulSet of the observers
 /// @param pods pods of voters and observers by name
-/// @param claims volume claims of voters and observers by name
+/// @param claims PVCs of voters and observers by name
 public record ClusterSnapshot(
         @Nullable StatefulSet members,
         @Nullable StatefulSet observers,
@@ -127,8 +127,8 @@ public record ClusterSnapshot(
         return byName;
     }
 
-    /// Returns whether the StatefulSet belongs to this ensemble. Another Ensemble could have the
-    /// name `NAME-obs`, and its StatefulSet too.
+    /// Returns whether the StatefulSet belongs to this ensemble. Another Ensemble could be named
+    /// `NAME-obs`, and so would its StatefulSet.
     private static boolean belongsTo(@Nullable StatefulSet observers, String name) {
         return observers != null
                 && observers.getMetadata().getLabels() != null
@@ -139,9 +139,8 @@ public record ClusterSnapshot(
                         .containsAll(Labels.everybody(name).entrySet());
     }
 
-    /// Returns the ensemble ids on record: on the volume claims, else on the StatefulSet, in the
-    /// status, or the resource's uid. More than one id means that claims of different ensembles
-    /// were mixed up.
+    /// Returns the recorded ensemble ids: from the PVCs, or else the StatefulSet, the status, or
+    /// the resource's uid. More than one id means that PVCs of different ensembles were mixed up.
     public List<String> ensembleIds(Ensemble resource) {
         TreeSet<String> ids = new TreeSet<>();
         claims.values().forEach(claim -> addIfPresent(ids, annotation(claim, Labels.ENSEMBLE_ID)));
@@ -162,8 +161,8 @@ public record ClusterSnapshot(
                 : status.ensembleId();
     }
 
-    /// Returns when the ensemble first formed, by any record of it; null if it never formed. One
-    /// surviving record is enough: a second formation would discard all data.
+    /// Returns when the ensemble first formed, from any record of it; null if it never formed. One
+    /// surviving record is enough, because a second formation would discard all data.
     public @Nullable String bootstrappedAt(Ensemble resource) {
         EnsembleStatus status = resource.getStatus();
         return Stream.concat(
@@ -178,7 +177,7 @@ public record ClusterSnapshot(
                 .orElse(null);
     }
 
-    /// Returns the latest quorum-loss recovery or restore that a person approved, by any record of
+    /// Returns the latest quorum-loss recovery or restore that a user approved, from any record of
     /// it; null if there was none.
     public @Nullable String lastRecovery() {
         return Stream.concat(
@@ -222,9 +221,8 @@ public record ClusterSnapshot(
         return recorded == null ? context : context.withObservers(recorded.size());
     }
 
-    /// Returns the values that the operator filled into the members' pods where the spec has none;
-    /// `now` if there are no members. They are recorded, so that a new operator release restarts
-    /// nobody.
+    /// Returns the defaults that the operator filled into the members' pods; `now` if there are no
+    /// members. They are recorded, so that a new operator release restarts no member.
     public PodDefaults podDefaults(EnsembleSpec spec, PodDefaults now) {
         for (HasMetadata each : new HasMetadata[] {members, config}) {
             PodDefaults recorded = PodDefaults.parse(annotation(each, Labels.POD_DEFAULTS));
@@ -246,14 +244,14 @@ public record ClusterSnapshot(
                 .orElse(withHashKey(now));
     }
 
-    /// Returns the same values with this ensemble's key for hashes. The key is the uid of the
-    /// ConfigMap: it is random, and who may read it sees the settings themselves.
+    /// Returns the same values with this ensemble's hash key, which is the uid of the ConfigMap. It
+    /// is random, and anyone who can read it can see the settings anyway.
     public PodDefaults withHashKey(PodDefaults defaults) {
         return defaults.withHashKey(config == null ? null : config.getMetadata().getUid());
     }
 
-    /// Returns whether the desired pods differ from the existing ones in something that needs a
-    /// restart. A recovery restarts members too, but must not bring another image at the same time.
+    /// Returns whether the desired pods differ from the existing ones in a way that needs a
+    /// restart. A recovery restarts members too, but must not change the image at the same time.
     public boolean changesPods(EnsembleObjects desired) {
         return members != null
                 && orEmpty(lastRecovery()).equals(orEmpty(annotation(members, Labels.RECOVERY)))
@@ -310,15 +308,14 @@ public record ClusterSnapshot(
                 && pods.values().stream().allMatch(Pod::isMarkedForDeletion);
     }
 
-    /// Returns whether it is on record that members use TLS among each other if the spec says
-    /// nothing.
+    /// Returns whether the objects record that peer TLS is this ensemble's default.
     public boolean hasPeerTlsByDefault() {
         return annotation(members, Labels.PEER_TLS) != null
                 || annotation(config, Labels.PEER_TLS) != null;
     }
 
     /// Returns whether `ruok`, `mntr` and `conf` are allowed by default: in a new ensemble, and in
-    /// one that has it on record.
+    /// one whose objects record that.
     public boolean allowsMonitoringCommands() {
         return isNew()
                 || annotation(members, RenderContext.MONITORING_COMMANDS) != null
@@ -351,10 +348,10 @@ public record ClusterSnapshot(
 
     /// Returns the number of voters that the StatefulSet should have now, as it was last recorded.
     ///
-    /// Without StatefulSet and ConfigMap this is a new resource over retained volumes. Each claim
-    /// may hold the data of a voter, so every claim gets a member. Example: with claims 0 to 4 and
-    /// `replicas: 3`, five members start, and two of them are removed later by a committed change
-    /// of the configuration.
+    /// Without StatefulSet and ConfigMap this is a new resource over retained volumes. Each PVC may
+    /// hold the data of a voter, so every PVC gets a member. Example: with PVCs 0 to 4 and
+    /// `replicas: 3`, five members start, and a committed configuration change later removes two of
+    /// them.
     public int recordedSize(String name, int replicas) {
         for (HasMetadata each : new HasMetadata[] {members, config}) {
             String size = annotation(each, Labels.SIZE);
@@ -371,7 +368,7 @@ public record ClusterSnapshot(
                 .reduce(replicas, Math::max);
     }
 
-    /// Returns the existing claims of one member.
+    /// Returns the existing PVCs of one member.
     public List<PersistentVolumeClaim> claims(String name, int ordinal) {
         return Arrays.stream(VolumeKind.values())
                 .map(each -> claims.get(each.claim(name, ordinal)))

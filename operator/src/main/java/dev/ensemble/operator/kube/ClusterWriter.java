@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /// What a reconciliation changes in Kubernetes. Destructive requests carry the uid or
-/// resourceVersion that was read: if another object has that name now, or a newer version exists,
-/// nothing happens.
+/// resourceVersion that was read, so they have no effect if another object has taken the name or a
+/// newer version exists.
 public interface ClusterWriter {
     /// Creates an object or brings it to the desired state. A StatefulSet or ConfigMap that has
     /// changed since it was read is left to the next reconciliation.
@@ -42,8 +42,8 @@ public interface ClusterWriter {
     /// Creates or updates cert-manager's `Certificate`.
     void requestCertificate(GenericKubernetesResource certificate);
 
-    /// Makes the StatefulSet controller retry missing pods at once. By itself it backs off for up
-    /// to a quarter of an hour, even after a quota has been raised.
+    /// Makes the StatefulSet controller retry missing pods immediately. On its own it backs off for
+    /// up to 15 minutes, even after a quota has been raised.
     ///
     /// @param time time of this attempt
     void retryPods(StatefulSet set, String time);

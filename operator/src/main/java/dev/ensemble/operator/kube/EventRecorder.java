@@ -13,8 +13,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Records Kubernetes events about what the operator does and which problems it meets. A problem is
-/// recorded once, and again only if its message changes. Thread-safe.
+/// Records Kubernetes events about the operator's actions and problems. A problem is recorded once,
+/// and again only if its message changes. Thread-safe.
 public final class EventRecorder {
     private final Clock clock;
 
@@ -25,7 +25,7 @@ public final class EventRecorder {
         this.clock = clock;
     }
 
-    /// All reasons of events. `docs/kubernetes-reference.md` lists them.
+    /// All event reasons. `docs/kubernetes-reference.md` lists them.
     public enum EventReason {
         Applied("Normal", "The operator created or changed an object of the ensemble."),
         Bootstrapped("Normal", "The ensemble has formed. It never forms a second time."),
@@ -153,7 +153,7 @@ public final class EventRecorder {
         cluster.writeEvent(event(resource, kind.name(), kind.type, message));
     }
 
-    /// Returns an event about any object, which is not written yet.
+    /// Builds an event about any object, without writing it.
     public Event event(HasMetadata resource, EventReason kind, String message) {
         return event(resource, kind.name(), kind.type, message);
     }
@@ -173,7 +173,7 @@ public final class EventRecorder {
         }
     }
 
-    /// Forgets a problem that has ended, so that it is recorded again if it returns.
+    /// Forgets a resolved problem, so that it is recorded again if it returns.
     public void clear(Ensemble resource, EventReason kind) {
         lastMessages.remove(resource.getMetadata().getUid() + "/" + kind);
     }

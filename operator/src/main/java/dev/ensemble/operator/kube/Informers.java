@@ -57,7 +57,7 @@ public final class Informers {
     /// Reconciles resources when a Job or pod with a label changes.
     ///
     /// @param selector label selector, which keeps other objects out of the cache
-    /// @param concerns tells whether an object concerns a resource in its namespace
+    /// @param concerns tests whether an object concerns a resource in its namespace
     public static <T extends HasMetadata, P extends CustomResource<?, ?>> EventSource<?, P> labeled(
             EventSourceContext<P> context,
             Class<T> type,
@@ -77,8 +77,8 @@ public final class Informers {
                 context);
     }
 
-    /// Returns a value that changes with everything about an Ensemble that other controllers depend
-    /// on. It omits metrics and lag, which change all the time under load.
+    /// Returns a value that changes whenever anything about an Ensemble changes that other
+    /// controllers depend on. It omits metrics and lag, which change constantly under load.
     public static String state(Ensemble ensemble) {
         List<@Nullable Object> parts = new ArrayList<>();
         parts.add(ensemble.getMetadata().getUid());

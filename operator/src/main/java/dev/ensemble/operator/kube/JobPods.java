@@ -73,7 +73,7 @@ public final class JobPods {
                 Stream.ofNullable(pod.getStatus().getContainerStatuses()).flatMap(List::stream));
     }
 
-    /// Returns whether the containers have ended for good, so that the pod uses no volume.
+    /// Returns whether the containers have terminated permanently, so that the pod uses no volume.
     static boolean hasEnded(Pod pod) {
         return pod.getStatus() != null
                 && ("Succeeded".equals(pod.getStatus().getPhase())

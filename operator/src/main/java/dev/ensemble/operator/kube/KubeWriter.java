@@ -94,7 +94,7 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
         write(() -> CertManagerApi.request(client, certificate));
     }
 
-    /// Changes an annotation, because the controller looks at a StatefulSet after each change.
+    /// Changes an annotation, because the controller syncs a StatefulSet after each change.
     @Override
     public void retryPods(StatefulSet set, String time) {
         write(() ->
@@ -182,7 +182,8 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
                                         .build())
                         .build();
         try {
-            // Fabric8 returns false for status 429, by which the disruption budget denies it.
+            // Fabric8 returns false for status 429, which means that the disruption budget denies
+            // it.
             return client.pods().inNamespace(namespace).withName(name).evict(eviction)
                     ? null
                     : "the disruption budget does not allow it";
@@ -220,7 +221,7 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
             PersistentVolumeClaim claim,
             Map<String, @Nullable String> labels,
             Map<String, @Nullable String> annotations) {
-        // A tree keeps its nulls, which the client's serialization would drop from a map.
+        // A JSON tree keeps its nulls, which the client's serialization would drop from a map.
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = patch.putObject("metadata");
         labels.forEach(metadata.putObject("labels")::put);
@@ -244,7 +245,7 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
                     });
             return null;
         } catch (KubernetesClientException e) {
-            // Kubernetes also answers 403 if the StorageClass does not allow expansion.
+            // Kubernetes also returns 403 if the StorageClass does not allow expansion.
             if (e.getCode() == UNPROCESSABLE || ApiErrors.isForbidden(e)) {
                 return ApiErrors.message(e);
             }

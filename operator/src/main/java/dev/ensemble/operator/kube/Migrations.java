@@ -13,7 +13,7 @@ import java.util.List;
 
 /// What the controllers of `Ensemble` and `EnsembleMigration` must agree on.
 public final class Migrations {
-    /// A migration has this finalizer from its approval until the outcome of the cut is known.
+    /// A migration has this finalizer from its approval until the outcome of the cutover is known.
     public static final String FINALIZER = "ensemble.dev/finish-cut";
 
     private Migrations() {}

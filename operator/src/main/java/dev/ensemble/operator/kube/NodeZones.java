@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/// The zones of the nodes that the pods of one ensemble run on. They are remembered, so that an
-/// idle ensemble costs no request. Used by one reconciliation at a time.
+/// The zones of the nodes that the pods of one ensemble run on. They are cached, so that an idle
+/// ensemble costs no request. Used by one reconciliation at a time.
 public final class NodeZones {
     static final String LABEL = "topology.kubernetes.io/zone";
 

@@ -22,8 +22,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Finds out why a pod does not run: a missing StorageClass, image, Secret, node or permission.
-/// Reads events only where the status of an object does not tell the reason.
+/// Determines why a pod does not run: a missing StorageClass, image, Secret, node or permission.
+/// Reads events only if an object's status does not give the reason.
 public final class PodDiagnosis {
     private static final Set<String> IMAGE_REASONS =
             Set.of("ImagePullBackOff", "ErrImagePull", "InvalidImageName", "ErrImageNeverPull");
@@ -99,7 +99,7 @@ public final class PodDiagnosis {
     /// Returns the problem of a pod; null if there is none. The message stays the same while the
     /// problem does, so that it is recorded as one event.
     ///
-    /// @param claims volume claims of the same member
+    /// @param claims PVCs of the same member
     public @Nullable Diagnosis diagnose(Pod pod, List<PersistentVolumeClaim> claims) {
         String name = pod.getMetadata().getName();
         ContainerStatus container = serverContainer(pod);
@@ -179,7 +179,7 @@ public final class PodDiagnosis {
                 .orElse(lines.isEmpty() ? "" : lines.getLast());
     }
 
-    /// Returns why a claim is not bound; null if there is no known problem.
+    /// Returns why a PVC is not bound; null if there is no known problem.
     private @Nullable Diagnosis diagnose(PersistentVolumeClaim claim) {
         if (claim.getStatus() == null || !"Pending".equals(claim.getStatus().getPhase())) {
             return null;
@@ -220,8 +220,8 @@ public final class PodDiagnosis {
                 : new Diagnosis(ConditionReason.PodRefused, withSpecFields(event.getMessage()));
     }
 
-    /// Returns the message of a quota, extended by the fields of the spec that satisfy it, with an
-    /// example for each.
+    /// Returns a quota's message, extended with the spec fields that satisfy it and an example for
+    /// each.
     static String withSpecFields(String refusal) {
         String fields =
                 MISSING_RESOURCE
@@ -238,8 +238,8 @@ public final class PodDiagnosis {
                 : refusal;
     }
 
-    /// Returns the latest event about a refused pod; null if a pod was created later. Events stay
-    /// for an hour, and a pod is missing for a moment during each restart, so an old refusal must
+    /// Returns the latest event about a rejected pod; null if a pod was created later. Events are
+    /// kept for an hour, and a pod is briefly missing during each restart, so an old rejection must
     /// not count.
     static @Nullable Event lastPodCreationRefusal(List<Event> events) {
         Event refused = latest(events, each -> "FailedCreate".equals(each.getReason()));

@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// Has a resource reconciled that was deleted and created again at once.
+/// Triggers a reconciliation of a resource that was deleted and immediately recreated.
 ///
-/// After the framework has reconciled a deletion, it forgets everything about that name: also that
-/// a new resource has appeared meanwhile. So each deletion is followed by a second look.
+/// After the framework has reconciled a deletion, it forgets everything about that name, including
+/// that a new resource has appeared meanwhile. So each deletion is followed by a second check.
 ///
 /// @param <P> type of the resource
 public final class RecreatedResources<P extends HasMetadata> extends AbstractEventSource<Void, P>

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public final class RestoreJobs {
     private RestoreJobs() {}
 
-    /// Returns the state of the Job with this one's name.
+    /// Returns the state of the Job with the same name.
     public static JobState state(ClusterReader reader, Job desired) {
         String name = desired.getMetadata().getName();
         Job job = (Job) reader.current(desired);
@@ -77,7 +77,8 @@ public final class RestoreJobs {
                 .reduce("", (_, last) -> last);
     }
 
-    /// Names another pod that uses a volume which the Job only reads; null if there is none.
+    /// Returns the name of another pod that uses a volume which the Job only reads; null if there
+    /// is none.
     static @Nullable String sourceInUse(KubernetesClient client, Job job) {
         Set<String> sources =
                 claims(job.getSpec().getTemplate().getSpec())

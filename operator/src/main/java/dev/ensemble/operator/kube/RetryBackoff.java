@@ -10,15 +10,15 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Requests that were refused, so that the operator does not repeat them at once. Safety does not
-/// rest on this: after a restart of the operator each is sent once more. Thread-safe.
+/// Remembers rejected requests, so that the operator does not retry them immediately. Safety does
+/// not depend on this: after an operator restart each is sent once more. Thread-safe.
 public final class RetryBackoff {
     private static final Duration BACKOFF = Duration.ofMinutes(1);
     private static final Duration LEADER_MOVE_INTERVAL = Duration.ofMinutes(10);
 
     private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
 
-    /// Refusals of one ensemble. Used by one reconciliation at a time.
+    /// Rejections for one ensemble. Used by one reconciliation at a time.
     public static final class Refusals {
         private volatile Instant nextHandOver = Instant.MIN;
         private final NodeZones nodeZones = new NodeZones();
@@ -38,7 +38,7 @@ public final class RetryBackoff {
             return !now.isBefore(nextLeaderMove);
         }
 
-        /// Records a hand-over into that zone, whatever its outcome.
+        /// Records a leadership transfer into that zone, whatever its outcome.
         public void recordLeaderMove(Instant now) {
             nextLeaderMove = now.plus(LEADER_MOVE_INTERVAL);
         }
@@ -91,7 +91,7 @@ public final class RetryBackoff {
             return last != null && now.isBefore(last.retryAt()) ? last.reason() : null;
         }
 
-        /// Records a refusal for one kind of volume. Each kind has its own StorageClass, so the
+        /// Records a rejection for one kind of volume. Each kind has its own StorageClass, so the
         /// other kind may still grow.
         public void recordGrowthRefusal(VolumeKind kind, Instant now, String why) {
             growth.put(kind, new GrowthRefusal(why, now.plus(BACKOFF)));
@@ -100,7 +100,7 @@ public final class RetryBackoff {
 
     private record GrowthRefusal(String reason, Instant retryAt) {}
 
-    /// Drops the refusals of a deleted Ensemble.
+    /// Drops the rejections of a deleted Ensemble.
     public void forget(Ensemble resource) {
         refusals.remove(resource.getMetadata().getUid());
     }

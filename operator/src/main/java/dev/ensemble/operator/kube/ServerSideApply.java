@@ -33,8 +33,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The API server does not store what it is sent: it fills in defaults, drops values such as
 /// `false`, normalizes quantities and calls mutating webhooks. So the desired object is never
 /// compared with the stored one. This class remembers a hash of what it sent and a hash of the
-/// server's answer, and an object is current while both still match. Otherwise, for example after a
-/// restart of the operator, a dry run tells whether an apply would change the object.
+/// server's response, and an object is current while both still match. Otherwise, for example after
+/// an operator restart, a dry run shows whether an apply would change the object.
 public final class ServerSideApply {
     private static final Logger LOG = LoggerFactory.getLogger(ServerSideApply.class);
     private static final ObjectMapper JSON =

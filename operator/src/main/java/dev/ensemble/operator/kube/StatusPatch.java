@@ -5,7 +5,7 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 
 import java.util.Objects;
 
-/// A custom resource with a name and a status alone, so that applying it changes nothing else.
+/// A custom resource with only a name and a status, so that applying it changes nothing else.
 public final class StatusPatch {
     private StatusPatch() {}
 

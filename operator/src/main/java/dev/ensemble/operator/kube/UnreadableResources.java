@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/// Confines a custom resource that cannot be read to itself.
+/// Isolates a custom resource that cannot be deserialized.
 ///
 /// One such resource would fail the whole list of its kind and stop the informer for all
 /// namespaces. Instead, [#module] reads it without its spec and records the cause in an annotation
@@ -56,7 +56,8 @@ public final class UnreadableResources {
         return ClusterSnapshot.annotation(resource, PROBLEM) != null;
     }
 
-    /// For resources that another one depends on: their defaults must not stand in for the spec.
+    /// Throws if a resource that another one depends on is unreadable, because defaults must not
+    /// stand in for its spec.
     static <T extends HasMetadata> T requireReadable(T resource) {
         if (isUnreadable(resource)) {
             throw new IllegalStateException(

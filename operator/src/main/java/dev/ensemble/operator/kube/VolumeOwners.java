@@ -16,22 +16,22 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reads from the owner references and deletion timestamps in a snapshot what Kubernetes is about
-/// to delete, and what it would delete with the Ensemble.
+/// Derives from a snapshot's owner references and deletion timestamps what Kubernetes is about to
+/// delete, and what it would delete with the Ensemble.
 public record VolumeOwners(Ensemble resource, ClusterSnapshot snapshot) {
     /// Finalizer that the API server adds for `--cascade=orphan`, until the garbage collector has
     /// removed the owner references.
     private static final String ORPHAN = "orphan";
 
-    /// Returns whether the Ensemble has neither objects of its own nor a record of a formation. All
-    /// that it could learn about its data then comes from an earlier Ensemble of this name.
+    /// Returns whether the Ensemble has neither objects of its own nor a record of a formation. Any
+    /// record of its data then comes from an earlier Ensemble of this name.
     public boolean isNewEnsemble() {
         EnsembleStatus status = resource.getStatus();
         return (status == null || status.bootstrapped() == null)
                 && records().noneMatch(each -> isOurs(each) && !each.isMarkedForDeletion());
     }
 
-    /// Names the objects that a new Ensemble must wait for, such as `StatefulSet orders`. They are
+    /// Lists the objects that a new Ensemble must wait for, such as `StatefulSet orders`. They are
     /// about to disappear, and an Ensemble that took its identity from them would expect data on
     /// empty volumes.
     public List<String> leftovers() {
@@ -94,7 +94,7 @@ public record VolumeOwners(Ensemble resource, ClusterSnapshot snapshot) {
                 : Deletion.CASCADING;
     }
 
-    /// Returns the objects beside the PVCs that record the identity of the data.
+    /// Returns the objects other than PVCs that record the identity of the data.
     private Stream<HasMetadata> records() {
         return Stream.concat(snapshot.statefulSets(), Stream.ofNullable(snapshot.config()));
     }

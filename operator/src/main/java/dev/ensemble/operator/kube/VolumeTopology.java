@@ -20,11 +20,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds out on which nodes the volumes of claims can be mounted. The pod that restores a backup in
-/// place mounts the backup's volume and one of a member, so one node must reach both.
+/// Determines on which nodes the volumes of PVCs can be mounted. The pod that restores a backup in
+/// place mounts both the backup's volume and a member's, so one node must reach both.
 ///
-/// The answer is in the PersistentVolume, which is cluster-scoped. An operator without the
-/// permission to read it uses the node that the scheduler selected for the claim.
+/// That information is in the PersistentVolume, which is cluster-scoped. An operator without the
+/// permission to read it uses the node that the scheduler selected for the PVC.
 public final class VolumeTopology {
     private static final String NODE = "node";
     private static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
@@ -101,7 +101,7 @@ public final class VolumeTopology {
     /// Returns the first member whose volumes can be mounted on the same node as the backup's.
     ///
     /// @param size number of members to choose from
-    /// @param backupClaim claim that holds the backup
+    /// @param backupClaim PVC that holds the backup
     public VolumeChoice choose(
             ClusterSnapshot world, String ensemble, int size, String backupClaim) {
         PersistentVolumeClaim source = claim(backupClaim);
@@ -147,8 +147,8 @@ public final class VolumeTopology {
 
     /// Returns why no node accepts the pod that restores the backup, and what to do.
     ///
-    /// @param backupClaim claim that holds the backup
-    /// @param memberClaims claims of the member
+    /// @param backupClaim PVC that holds the backup
+    /// @param memberClaims PVCs of the member
     public String explainUnschedulable(String backupClaim, List<String> memberClaims) {
         String locations =
                 Stream.concat(Stream.of(backupClaim), memberClaims.stream())
@@ -174,8 +174,7 @@ public final class VolumeTopology {
         String volume = claim.getSpec() == null ? null : claim.getSpec().getVolumeName();
         if (volume == null || volume.isEmpty()) {
             return Nodes
-                    .ANY; // The claim is not bound yet: its volume will be created where the first
-            // pod runs.
+                    .ANY; // An unbound PVC gets its volume where its first pod runs.
         }
         PersistentVolume found = mayReadVolumes ? readVolume(volume) : null;
         return found == null ? fromSelectedNode(claim) : nodesOf(found);

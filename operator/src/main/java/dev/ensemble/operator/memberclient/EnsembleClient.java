@@ -8,10 +8,11 @@ import java.util.TreeMap;
 
 /// Requests of the operator to running members.
 public interface EnsembleClient {
-    /// Asks all members for their status at once. Takes no longer than the timeout of one request.
+    /// Queries the status of all members in parallel. Takes no longer than the timeout of one
+    /// request.
     ///
     /// @param members root URI of each member's admin server, by myid
-    /// @return an answer for each of them
+    /// @return a result for each of them
     Map<Integer, StatusAnswer> askStatus(Map<Integer, URI> members);
 
     /// Returns the status of those members that report one, by myid.
@@ -31,7 +32,7 @@ public interface EnsembleClient {
     /// @param leader root URI of its admin server
     RequestOutcome changeMembers(URI leader, Audience audience, MembershipChange change);
 
-    /// Asks the leader to hand over its leadership.
+    /// Asks the leader to transfer leadership.
     ///
     /// @param leader root URI of its admin server
     /// @param to myid of the successor
@@ -42,10 +43,10 @@ public interface EnsembleClient {
 
     RequestOutcome stopRebalance(URI member, Audience audience, String id);
 
-    /// A change of the membership.
+    /// A membership change.
     ///
-    /// @param version version of the configuration that the change is based on; the leader refuses
-    ///   if it has another one
+    /// @param version version of the configuration that the change is based on; the leader rejects
+    ///     the change on a mismatch
     /// @param add value of the `server.N` line of each new member, by myid
     /// @param remove myids
     record MembershipChange(String version, SortedMap<Integer, String> add, List<Integer> remove) {}
@@ -55,25 +56,25 @@ public interface EnsembleClient {
         /// The member has done what was asked, or has begun to.
         record Done() implements RequestOutcome {}
 
-        /// The member refused, and nothing changes.
+        /// The member rejected the request, and nothing changes.
         ///
-        /// @param reason text for people
+        /// @param reason human-readable text
         record Refused(String reason) implements RequestOutcome {}
 
         /// It is not known whether the member acted. The next status shows it.
         ///
-        /// @param reason text for people
+        /// @param reason human-readable text
         record Unknown(String reason) implements RequestOutcome {}
     }
 
-    /// Answer of a member to the question for its status.
+    /// Result of a status request to a member.
     sealed interface StatusAnswer {
         /// The member reported its status.
         record Known(MemberStatus status) implements StatusAnswer {}
 
-        /// The member did not report, so nothing is known about it.
+        /// The member did not respond, so nothing is known about it.
         ///
-        /// @param reason text for people
+        /// @param reason human-readable text
         record Unknown(String reason) implements StatusAnswer {}
     }
 }

@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/// Sends requests to the admin servers of members by HTTP. Thread-safe.
+/// Sends HTTP requests to the members' admin servers. Thread-safe.
 public final class HttpEnsembleClient
         implements EnsembleClient, BackupClient, ZnodeClient, MirrorClient, AutoCloseable {
     private static final long MAX_ANSWER_BYTES = 1 << 20;
@@ -46,14 +46,14 @@ public final class HttpEnsembleClient
             Pattern.compile(
                     " is not known; valid are | is unknown; expected | need feature level ");
 
-    /// Timeout of a change: the leader answers when the change is committed, or when its successor
+    /// Timeout of a change. The leader responds when the change is committed, or when its successor
     /// leads.
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
     /// Timeout of a change of an application's znode. The leader works on one for about 5 seconds.
     private static final Duration ZNODE_TIMEOUT = Duration.ofSeconds(20);
 
-    /// Timeout of a cut. The mirror waits up to 10 s for a commit of ZooKeeper, and 2 s for its
+    /// Timeout of a cutover. The mirror waits up to 10 s for a ZooKeeper commit, and 2 s for its
     /// clients' requests.
     private static final Duration CUT_TIMEOUT = Duration.ofSeconds(30);
 
@@ -66,18 +66,18 @@ public final class HttpEnsembleClient
 
     /// Creates a client that only reads statuses.
     ///
-    /// @param timeout limit for connection and answer together
+    /// @param timeout limit for connecting and the response together
     public HttpEnsembleClient(Duration timeout) {
         this(timeout, null);
     }
 
-    /// @param timeout limit for connection and answer together
+    /// @param timeout limit for connecting and the response together
     /// @param signer signs the requests that change something; null if there are none
     public HttpEnsembleClient(Duration timeout, @Nullable RequestSigner signer) {
         this.timeout = timeout;
         this.signer = signer;
-        // Members are in the same network, so a proxy that the environment names for the world
-        // outside is not used.
+        // Members are in the same network, so a proxy that is configured for external traffic is
+        // not used.
         http =
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)

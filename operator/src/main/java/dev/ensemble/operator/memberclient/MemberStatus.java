@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// A member's answer to `GET /v1/status` (`docs/http-api.md`), with the fields that the operator
+/// A member's response to `GET /v1/status` (`docs/http-api.md`), with the fields that the operator
 /// uses. A field is null if the member does not know it. Fields of newer servers are ignored.
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record MemberStatus(
@@ -56,7 +56,7 @@ public record MemberStatus(
                         .toList();
     }
 
-    /// Returns the damaged files that the member has not repaired from its memory yet.
+    /// Returns the corrupt files that the member has not repaired from its memory yet.
     public List<String> unrepairedFiles() {
         return scrub == null || scrub.findings() == null
                 ? List.of()
@@ -113,10 +113,10 @@ public record MemberStatus(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record SuperUser(boolean known, @Nullable String problem) {}
 
-    /// Comparison of the configuration file with the configuration in force.
+    /// Comparison of the configuration file with the active configuration.
     ///
     /// @param waiting changed keys that take effect at the next start
-    /// @param refused why the member took over nothing of the file; null if it accepted the file
+    /// @param refused why the member rejected the whole file; null if it accepted the file
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record ConfigFile(@Nullable List<String> waiting, @Nullable String refused) {}
 
@@ -124,10 +124,10 @@ public record MemberStatus(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Tls(@Nullable Certificate members, @Nullable Certificate clients) {}
 
-    /// A certificate in use, and the authorities that the member trusts.
+    /// A certificate in use, and the CAs that the member trusts.
     ///
-    /// @param trusted fingerprints of the trusted authorities
-    /// @param refused why the member does not use the files as they are now; null if it does
+    /// @param trusted fingerprints of the trusted CAs
+    /// @param refused why the member rejects the current files; null if it uses them
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Certificate(
             String fingerprint,
@@ -143,7 +143,7 @@ public record MemberStatus(
 
     /// Identity of the data on the member's disk.
     ///
-    /// @param incarnation random id of the data; another one means that the disk was lost
+    /// @param incarnation random id of the data; a different one means that the disk was lost
     /// @param starts how often the server has started with this data
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Identity(@Nullable String state, @Nullable String incarnation, long starts) {}
@@ -165,7 +165,7 @@ public record MemberStatus(
             @Nullable String address,
             @Nullable String clientAddress) {}
 
-    /// Numbers of the quorum. Only the leader reports them.
+    /// Quorum counts. Only the leader reports them.
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Quorum(int configured, int needed, int synced, int canLose) {}
 
@@ -186,7 +186,7 @@ public record MemberStatus(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Learner(int myid, @Nullable Long lag, boolean level) {}
 
-    /// The leader's latest answer on whether the member may stop without loss of the quorum.
+    /// The leader's latest verdict on whether the member can stop without losing the quorum.
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record SafeToStop(boolean value, @Nullable List<String> reasons) {}
 
@@ -199,7 +199,7 @@ public record MemberStatus(
             double writesPerSecond,
             double p99Millis) {}
 
-    /// Returns whether the member reports that it leads.
+    /// Returns whether the member reports being the leader.
     public boolean leads() {
         return "leader".equals(role);
     }

@@ -8,8 +8,8 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 
-/// Asks the leader to give znodes to applications (`docs/multi-tenancy.md`). Each request describes
-/// a state, so it may be repeated.
+/// Asks the leader to provision znodes for applications (`docs/multi-tenancy.md`). Each request
+/// describes a desired state, so it is idempotent.
 public interface ZnodeClient {
     /// Creates a znode for an application, or changes the passwords and the quota of one.
     ///
@@ -21,11 +21,11 @@ public interface ZnodeClient {
     /// @param owner application that the znode must belong to
     ZnodeAnswer deleteZnode(URI leader, Audience audience, String path, String owner);
 
-    /// Returns all tenants; null if the leader does not answer. The list of a leader whose release
-    /// cannot list them is empty.
+    /// Returns all tenants; null if the leader does not respond, and empty if its release cannot
+    /// list them.
     @Nullable List<Tenant> listTenants(URI leader, Audience audience);
 
-    /// Ends all access to the znodes of a tenant, and keeps them.
+    /// Revokes all access to a tenant's znodes, but keeps them.
     ZnodeAnswer revokeTenant(URI leader, Audience audience, Tenant tenant);
 
     /// Replaces the limits of a tenant.
@@ -33,9 +33,9 @@ public interface ZnodeClient {
 
     /// A znode of an application.
     ///
-    /// @param identities by the fields of the request: `digests`, `x509` and `sasl`
+    /// @param identities by request field: `digests`, `x509` and `sasl`
     /// @param keepOthers whether other passwords stay valid
-    /// @param limits by the fields of the request; one that is absent is unlimited
+    /// @param limits by request field; an absent one is unlimited
     record ZnodeClaim(
             String path,
             String owner,
@@ -62,21 +62,21 @@ public interface ZnodeClient {
         }
     }
 
-    /// Answer of the leader.
+    /// The leader's response.
     sealed interface ZnodeAnswer {
         /// The znode is as the request describes it.
         record Done() implements ZnodeAnswer {}
 
-        /// A part of the work is left. Repeat the request.
+        /// Part of the work remains. Send the request again.
         record Unfinished() implements ZnodeAnswer {}
 
         /// The path is not available to this owner.
         record Refused(String reason) implements ZnodeAnswer {}
 
-        /// The member does not know such requests, or one of the fields.
+        /// The member does not support such requests, or one of the fields.
         record Unsupported() implements ZnodeAnswer {}
 
-        /// The member did not answer, or cannot make the change now.
+        /// The member did not respond, or cannot make the change now.
         record Unavailable(String reason) implements ZnodeAnswer {}
     }
 }

@@ -40,7 +40,7 @@ public sealed interface BackupFacts {
             implements BackupFacts {}
 
     /// @param message the pod's termination message; null if the pod is gone
-    /// @param report that message as JSON; null if it is not valid
+    /// @param report that message as JSON; null if it is invalid
     /// @param file name of the backup's file
     record Complete(
             @Nullable String started,

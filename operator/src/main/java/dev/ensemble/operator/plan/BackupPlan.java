@@ -99,15 +99,15 @@ public record BackupPlan(String name, EnsembleBackupSpec spec, Instant now) {
         return null;
     }
 
-    /// Chooses a follower if there is one, else an observer, else the only voter: a leader is busy
-    /// with the writes of the others. Among equals it is the highest myid, so the choice is stable.
+    /// Chooses a follower if there is one, else an observer, else the only voter, because a leader
+    /// is busy with the others' writes. Ties go to the highest myid, so the choice is stable.
     private Step permit(BackupFacts.Running facts) {
         Ensemble ensemble = facts.ensemble();
         if (ensemble == null) {
             return noMember("Ensemble " + spec.ensemble() + " was deleted", facts);
         }
-        // The request is signed for the id in the status, which only the operator writes. Whoever
-        // may edit PVCs could write the id of another ensemble on them.
+        // The request is signed for the id in the status, which only the operator writes. Anyone
+        // who may edit PVCs could write the id of another ensemble on them.
         if (ensemble.getStatus() == null || ensemble.getStatus().ensembleId() == null) {
             return noMember("Ensemble " + spec.ensemble() + " has no status yet", facts);
         }

@@ -25,8 +25,8 @@ public enum BackupReason {
         this.meaning = meaning;
     }
 
-    /// Returns the phase that has this reason, and its meaning; the documentation's table is made
-    /// of it.
+    /// Returns the phase that has this reason, and its meaning. The documentation's table is
+    /// generated from it.
     public String meaning() {
         return meaning;
     }

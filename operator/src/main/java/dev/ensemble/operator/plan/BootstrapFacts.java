@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// Where a new ensemble gets its first data from, and how far that has come.
+/// The source of a new ensemble's initial data, and the progress of loading it.
 public sealed interface BootstrapFacts {
     /// The ensemble has formed, or it starts empty.
     record None() implements BootstrapFacts {}
@@ -12,7 +12,7 @@ public sealed interface BootstrapFacts {
     /// A Job restores a backup or a copied volume to the first member's volumes.
     ///
     /// @param claimsExist whether all PVCs of the first member exist
-    /// @param inUse names the pod that uses the copied volume; null if none does
+    /// @param inUse name of the pod that uses the copied volume; null if none does
     record Restore(JobState job, boolean claimsExist, @Nullable String inUse)
             implements BootstrapFacts {}
 
@@ -38,10 +38,10 @@ public sealed interface BootstrapFacts {
 
     /// The data of one ZooKeeper server.
     ///
-    /// @param inUse names the pod that uses its volumes; null if none does
+    /// @param inUse name of the pod that uses its volumes; null if none does
     /// @param history the result of the inspection; null before it is complete, or if it is lost
     record Source(JobState inspection, @Nullable String inUse, @Nullable History history) {}
 
-    /// How new the data of a ZooKeeper server is.
+    /// How recent the data of a ZooKeeper server is.
     record History(long currentEpoch, long acceptedEpoch, long lastZxid) {}
 }

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Decides how a new ensemble gets its first data: by a restore, an import or a migration.
+/// Decides how a new ensemble gets its initial data: by a restore, an import or a migration.
 ///
 /// A restore or import fills the first member's volumes and then marks them as those of a formed
-/// ensemble. That member leads with the data, and the others, whose disks are empty, can only learn
-/// from it. All progress is in the Jobs, so another operator can continue at any time.
+/// ensemble. That member becomes leader, and the others, whose disks are empty, can only sync from
+/// it. All progress is in the Jobs, so another operator can continue at any time.
 final class BootstrapPlan {
     /// Orders servers as ZooKeeper's leader election does; the last one would become leader.
     private static final Comparator<History> BY_ELECTION =
@@ -67,9 +67,9 @@ final class BootstrapPlan {
         };
     }
 
-    /// A server that runs again makes its inspection and the import outdated: its writes are in
-    /// neither. A complete import has already filled the volume, so the next one rejects it. Failed
-    /// Jobs stay, because their logs give the cause.
+    /// If a ZooKeeper server is restarted, its inspection and the import are outdated, because
+    /// neither includes its new writes. A complete import has already filled the volume, so the
+    /// next import rejects that volume. Failed Jobs are kept, because their logs give the cause.
     private static @Nullable Step discardOutdated(BootstrapFacts bootstrap) {
         if (!(bootstrap instanceof BootstrapFacts.Import source)) {
             return null;
@@ -115,7 +115,7 @@ final class BootstrapPlan {
         return runJob(source.job(), source.claimsExist(), start, IMPORT);
     }
 
-    /// Returns why the restore or import cannot continue without a person, or null.
+    /// Returns why the restore or import cannot continue without user action, or null.
     static @Nullable Diagnosis failure(BootstrapFacts bootstrap) {
         return switch (bootstrap) {
             case BootstrapFacts.None _, BootstrapFacts.Migration _ -> null;
@@ -158,8 +158,8 @@ final class BootstrapPlan {
                 + " is unchanged";
     }
 
-    /// Returns the members' step, unless they are idle during a migration. Then the mirror is
-    /// restarted if it is outdated and no cut may have begun.
+    /// Returns the members' step, unless they are idle during a migration. In that case the mirror
+    /// is restarted if it is outdated and no cutover can have begun.
     static Step superviseMirror(Situation situation, Step step) {
         if (step instanceof Step.Action
                 || !(situation.bootstrap() instanceof BootstrapFacts.Migration migration)) {

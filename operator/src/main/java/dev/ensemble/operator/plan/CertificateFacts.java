@@ -28,7 +28,7 @@ public record CertificateFacts(List<Request> requests, Ca ca) {
         /// The Secret holds the certificate.
         record Issued() implements IssueState {}
 
-        /// The certificate will not be issued until a person acts.
+        /// The certificate will not be issued until a user acts.
         record Blocked(Diagnosis problem) implements IssueState {}
     }
 

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// Tracks which members still have to reload a changed configuration. This is reported to people;
-/// no step depends on it.
+/// Tracks which members still have to reload a changed configuration. This is only reported to
+/// users; no step depends on it.
 public final class ConfigReload {
     /// Time after which a reload counts as failed. Kubelet updates a mounted ConfigMap within about
     /// 90 seconds, and a member checks the file every second.
@@ -18,8 +18,8 @@ public final class ConfigReload {
 
     private ConfigReload() {}
 
-    /// Returns members whose pod is up to date and whose configuration in force is not the wanted
-    /// one.
+    /// Returns the members whose pod is up to date but whose active configuration is not the
+    /// desired one.
     public static List<Member> notReloaded(Facts facts) {
         return facts.expectedMembers().stream()
                 .filter(Member::upToDate)
@@ -32,7 +32,7 @@ public final class ConfigReload {
                 .toList();
     }
 
-    /// Returns members that do not report which configuration is in force.
+    /// Returns the members that do not report their active configuration.
     public static List<Member> unknown(Facts facts) {
         return facts.expectedMembers().stream()
                 .filter(each -> each.report() == null || each.report().configHash() == null)

@@ -57,8 +57,8 @@ public final class Cron {
 
     private Cron() {}
 
-    /// Returns text for people that names the windows if all of them are closed; null if one is
-    /// open or none is given.
+    /// Returns a message that names the windows if all of them are closed; null if one is open or
+    /// none is given.
     public static @Nullable String closedWindow(
             @Nullable List<MaintenanceWindow> windows, Instant now) {
         if (windows == null || windows.isEmpty()) {
@@ -167,7 +167,7 @@ public final class Cron {
 
     /// One of the five fields of an expression.
     ///
-    /// @param names names of the values from `min` on
+    /// @param names names of the values, starting at `min`
     private record Field(String name, int min, int max, List<String> names) {
         BitSet parse(String text) {
             BitSet values = new BitSet();

@@ -22,14 +22,14 @@ import java.util.stream.Stream;
 /// @param goal what the spec asks for
 /// @param bootstrapped whether the ensemble has formed before, as recorded on its objects
 /// @param size replicas of the voters' StatefulSet while the ensemble does not hibernate. It
-///   follows `goal.replicas` step by step: on the way from 3 to 7 voters it is 5 for a while
+///     follows `goal.replicas` step by step: on the way from 3 to 7 voters it is 5 for a while
 /// @param volumeTemplates size and class of the volumes that the StatefulSet creates; empty if
-///   there is no StatefulSet
-/// @param tls how far the members have come from plaintext to TLS or back
+///     there is no StatefulSet
+/// @param tls progress of the transition from plaintext to TLS or back
 /// @param members one entry for each ordinal up to the highest one that has a pod, is a voter or is
-///   wanted
+///     wanted
 /// @param observers members that never vote
-/// @param unusedVolumes volume claims of ordinals from `size` on, which no member uses any more
+/// @param unusedVolumes PVCs with ordinals of `size` and above, which no member uses anymore
 public record Facts(
         Goal goal,
         boolean bootstrapped,
@@ -51,9 +51,9 @@ public record Facts(
     ///
     /// @param targetRevision hash of the pod template that all pods should have
     /// @param targetImage image that the pods should run
-    /// @param targetConfigHash hash of the configuration that members should have in force
+    /// @param targetConfigHash hash of the configuration that members should have loaded
     /// @param templateObserved whether the StatefulSet controller has observed the newest pod
-    ///   template. Before that it could recreate a deleted pod from the old one
+    ///     template. Before that it could recreate a deleted pod from the old one
     public record Rollout(
             String targetRevision,
             String targetImage,
@@ -65,13 +65,13 @@ public record Facts(
     /// @param goalCount number of observers that the spec asks for
     /// @param firstMyid myid of the observer with ordinal 0
     /// @param size replicas of the observers' StatefulSet while the ensemble does not hibernate;
-    ///   follows `goalCount`
+    ///     follows `goalCount`
     /// @param volumeTemplates size and class of the volumes that their StatefulSet creates; empty
-    ///   if there is no StatefulSet
+    ///     if there is no StatefulSet
     /// @param configuredMyids myids of the observers in the committed configuration; empty without
-    ///   a leader
+    ///     a leader
     /// @param members one entry for each ordinal up to the highest one that has a pod or is wanted
-    /// @param unusedVolumes volume claims that no observer uses any more
+    /// @param unusedVolumes PVCs that no observer uses anymore
     public record ObserverFacts(
             int goalCount,
             int firstMyid,
@@ -96,7 +96,7 @@ public record Facts(
         }
 
         /// Returns whether an observer is in the committed configuration and has all data. It may
-        /// then serve clients even if kubelet calls it not ready.
+        /// then serve clients even if kubelet reports it as not ready.
         public boolean isInSync(Member member) {
             return configuredMyids.contains(member.myid())
                     && member.learner() != null
@@ -122,12 +122,12 @@ public record Facts(
     /// @param firstMyid myid of the member with ordinal 0
     /// @param hibernate whether no member should run
     /// @param volumeBytes size of each volume of a member; a kind is missing if its volumes must
-    ///   not grow now
+    ///     not grow now
     /// @param deleteUnusedVolumes whether to delete the volumes of removed members
     /// @param recoverySurvivor myid of the member whose data the ensemble continues with after a
-    ///   quorum-loss recovery, until its pod has been told so; 0 if there is none
+    ///     quorum-loss recovery, until its pod has the decision; 0 if there is none
     /// @param replaceWith what each volume must be replaced with if it is larger or has another
-    ///   class; empty unless `spec.storage.allowReplacement` is set
+    ///     class; empty unless `spec.storage.allowReplacement` is set
     /// @param leaderZone null if the spec prefers no zone for the leader
     public record Goal(
             int replicas,
@@ -147,16 +147,16 @@ public record Facts(
 
     /// When and how outdated members may be restarted.
     ///
-    /// @param needsApproval whether a person must approve the restart of outdated members
-    ///   (`spec.update.strategy: Manual`)
-    /// @param approved whether a person has approved it for the target revision
+    /// @param needsApproval whether a user must approve the restart of outdated members
+    ///     (`spec.update.strategy: Manual`)
+    /// @param approved whether a user has approved it for the target revision
     /// @param closedWindow text that names the maintenance windows while all of them are closed;
-    ///   null if healthy members may be restarted now
-    /// @param handOverFirst whether the leader hands over its leadership before it is restarted
+    ///     null if healthy members may be restarted now
+    /// @param handOverFirst whether the leader transfers leadership before it is restarted
     /// @param minReadySeconds how long all members must have been ready before the next one is
-    ///   restarted
+    ///     restarted
     /// @param memberTimeoutSeconds time after which a restarted member that is not ready is
-    ///   reported as failed
+    ///     reported as failed
     public record RestartPolicy(
             boolean needsApproval,
             boolean approved,
@@ -168,8 +168,8 @@ public record Facts(
     /// The zone in which the leader should run.
     ///
     /// @param nodes the members' nodes that are known to be in it
-    /// @param mayMove false soon after a hand-over, so that a leader which does not last in that
-    ///   zone is not put there again and again
+    /// @param mayMove false soon after a leadership transfer, so that leadership is not moved
+    ///     repeatedly into a zone where it does not last
     public record LeaderZone(String name, Set<String> nodes, boolean mayMove) {
         public boolean contains(Member member) {
             PodState pod = member.pod();
@@ -177,7 +177,7 @@ public record Facts(
         }
     }
 
-    /// Answer to the question which member leads.
+    /// What is known about the leader.
     public sealed interface Leadership {
         /// One member leads and has a quorum.
         ///
@@ -199,17 +199,17 @@ public record Facts(
                 @Nullable String ensembleId)
                 implements Leadership {}
 
-        /// There is no leader: enough members answered to rule one out.
+        /// There is no leader: enough members responded to rule one out.
         record None(String reason) implements Leadership {}
 
-        /// Too few members answered to know whether there is a leader.
+        /// Too few members responded to know whether there is a leader.
         record Unknown(String reason) implements Leadership {}
     }
 
     /// The committed configuration as the leader reports it.
     ///
-    /// @param version version to send along with a change; the leader refuses the change if its
-    ///   configuration has another one by then. Null if the leader reports none
+    /// @param version version to send with a change; the leader rejects the change if its
+    ///     configuration has a different one by then. Null if the leader reports none
     /// @param pending whether a newer configuration is proposed and not committed yet
     /// @param voters myids of the voters
     /// @param withClientPort myids of the members whose `server.N` line names a client port
@@ -228,8 +228,8 @@ public record Facts(
     ///
     /// @param terminating whether the pod is being deleted
     /// @param readinessAgeSeconds time since the pod last became ready or not ready
-    /// @param stuck whether the container does not run and, by the word of kubelet or scheduler,
-    ///   cannot
+    /// @param stuck whether the container is not running and, according to kubelet or the
+    ///     scheduler, cannot run
     /// @param upToDate whether the pod has the target revision
     /// @param diagnosis what Kubernetes reports to be wrong with the pod; null if nothing
     public record PodState(
@@ -260,13 +260,13 @@ public record Facts(
     /// A member's report on itself.
     ///
     /// @param formed whether the member holds data of a formed ensemble
-    /// @param configHash hash of the configuration that is in force
-    /// @param incarnation random id of the data on its disk; another one means that the disk was
-    ///   lost
-    /// @param configFile how its configuration file differs from the configuration in force; null
-    ///   for a server that reads the file only at its start
+    /// @param configHash hash of the active configuration
+    /// @param incarnation random id of the data on its disk; a different one means that the disk
+    ///     was lost
+    /// @param configFile how its configuration file differs from the active configuration; null for
+    ///     a server that reads the file only at startup
     /// @param superUser whether it knows the superuser from files; null if its configuration names
-    ///   no such files
+    ///     no such files
     /// @param roundTripToLeaderMillis null on the leader, and if it is unknown
     public record MemberReport(
             String role,
@@ -305,7 +305,7 @@ public record Facts(
     ///
     /// @param tree null for a server without a limit for the tree
     /// @param lastingDamage why damaged logs keep it from electing a leader; null if they do not
-    /// @param unrepairedFiles damaged files whose good copy is only in its memory
+    /// @param unrepairedFiles corrupt files whose good copy is only in its memory
     public record Health(
             List<String> warnings,
             @Nullable TreeUsage tree,
@@ -314,8 +314,8 @@ public record Facts(
 
     /// The certificates that a member uses.
     ///
-    /// @param peerCertificate certificate that it shows to other members; null without TLS
-    /// @param clientCertificate certificate that it shows to clients; null without TLS
+    /// @param peerCertificate certificate that it presents to other members; null without TLS
+    /// @param clientCertificate certificate that it presents to clients; null without TLS
     public record Certificates(
             @Nullable CertificateInUse peerCertificate,
             @Nullable CertificateInUse clientCertificate) {}
@@ -328,10 +328,10 @@ public record Facts(
     public record TreeUsage(
             int percent, boolean full, boolean overcommitted, long heapNeededBytes) {}
 
-    /// Comparison of a member's configuration file with the configuration in force.
+    /// Comparison of a member's configuration file with the active configuration.
     ///
     /// @param needRestart changed keys that take effect at the next start
-    /// @param refusal why the member took over nothing of the file; null if it accepted the file
+    /// @param refusal why the member rejected the whole file; null if it accepted the file
     public record ConfigFileState(List<String> needRestart, @Nullable String refusal) {}
 
     /// A member's report on the superuser, which it reads from files.
@@ -339,10 +339,10 @@ public record Facts(
     /// @param problem what is wrong with the files now; null if nothing
     public record SuperUserState(boolean known, @Nullable String problem) {}
 
-    /// A certificate that a member uses, and the authorities that it trusts.
+    /// A certificate that a member uses, and the CAs that it trusts.
     ///
-    /// @param trustedFingerprints fingerprints of the trusted authorities
-    /// @param refusal why the member does not use the files as they are now; null if it does
+    /// @param trustedFingerprints fingerprints of the trusted CAs
+    /// @param refusal why the member rejects the current files; null if it uses them
     public record CertificateInUse(
             String fingerprint,
             Instant notAfter,
@@ -354,14 +354,14 @@ public record Facts(
     /// @param storageClass null for the cluster's default
     public record VolumeShape(long bytes, @Nullable String storageClass) {}
 
-    /// A volume claim.
+    /// A PVC.
     ///
-    /// @param ordinal ordinal of the member that the claim belongs to
-    /// @param requestedBytes size that the claim asks for
-    /// @param capacityBytes size of the volume; 0 if the claim is not bound
+    /// @param ordinal ordinal of the member that the PVC belongs to
+    /// @param requestedBytes size that the PVC requests
+    /// @param capacityBytes size of the volume; 0 if the PVC is not bound
     /// @param resizeProblem why the volume does not have the requested size yet, as Kubernetes
-    ///   reports it; null if it reports nothing
-    /// @param replacementRequested whether a person has annotated the PVC to have it replaced
+    ///     reports it; null if it reports nothing
+    /// @param replacementRequested whether a user has annotated the PVC to have it replaced
     public record VolumeState(
             String claim,
             String uid,
@@ -372,8 +372,8 @@ public record Facts(
             @Nullable String resizeProblem,
             @Nullable String storageClass,
             boolean replacementRequested) {
-        /// Returns whether the member must get a new volume instead of this one. Any class counts
-        /// as the default, which the operator does not know.
+        /// Returns whether the member must get a new volume instead of this one. If the spec names
+        /// no StorageClass, any class matches, because the operator does not know the default.
         boolean needsReplacement(Goal goal) {
             VolumeShape wanted = goal.replaceWith().get(kind());
             return replacementRequested
@@ -387,7 +387,7 @@ public record Facts(
             return VolumeKind.of(claim);
         }
 
-        /// Returns whether the claim asks for less than the spec does.
+        /// Returns whether the PVC requests less than the spec does.
         public boolean isTooSmall(Goal wish) {
             return requestedBytes < wish.bytes(kind());
         }
@@ -396,12 +396,12 @@ public record Facts(
     /// A member that exists or should exist.
     ///
     /// @param pod null if there is none
-    /// @param voter the leader's view; null if this is no voter or there is no leader
+    /// @param voter the leader's view; null if this is not a voter or there is no leader
     /// @param learner the leader's view; null if this member is not connected without a vote, or
-    ///   there is no leader
-    /// @param report null if the member does not answer
-    /// @param unreachableReason why the member does not answer
-    /// @param volumes the volume claims that exist
+    ///     there is no leader
+    /// @param report null if the member does not respond
+    /// @param unreachableReason why the member does not respond
+    /// @param volumes the PVCs that exist
     public record Member(
             int myid,
             String name,
@@ -429,7 +429,7 @@ public record Facts(
             return voter != null && voter.synced();
         }
 
-        /// Returns how many running members this one cannot reach, by its own warnings.
+        /// Returns how many running members this one cannot reach, according to its own warnings.
         long unreachedMembers() {
             String cut =
                     "member (%d cannot reach member \\d+|\\d+ cannot reach member %<d)"
@@ -448,7 +448,7 @@ public record Facts(
 
     /// A reason, as Kubernetes reports it, why a member, an object or the operator cannot work.
     ///
-    /// @param message names what is missing or refused
+    /// @param message names what is missing or denied
     public record Diagnosis(ConditionReason reason, String message) {}
 
     /// Returns the leader; null if there is none or it is not known.

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// Moves the leadership into the preferred zone. It is the last of all plans, so it never competes
-/// with a restart or a change of the members.
+/// Moves leadership into the preferred zone. It is the last of all plans, so it never competes with
+/// a restart or a membership change.
 final class LeaderZonePlan {
-    /// How long every voter must have been ready. Node drains that follow each other stay within
-    /// this time, so the leadership moves once after the last one.
+    /// How long every voter must have been ready. Consecutive node drains are closer together than
+    /// this, so leadership moves only once, after the last one.
     static final long QUIET_SECONDS = 120;
 
     private LeaderZonePlan() {}

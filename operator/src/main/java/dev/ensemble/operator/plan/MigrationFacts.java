@@ -29,7 +29,7 @@ public record MigrationFacts(
         Mirror mirror) {
 
     public sealed interface Mirror {
-        /// @param reason text for the status, which begins with a verb
+        /// @param reason text for the status that starts with a verb
         record Unknown(String reason) implements Mirror {}
 
         /// The cutover is done, and the mirror has become a member.

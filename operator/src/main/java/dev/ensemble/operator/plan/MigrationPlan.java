@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Decides the next step by which an Ensemble takes the place of a running ZooKeeper:
+/// Decides the next step in replacing a running ZooKeeper with an Ensemble:
 ///
 /// 1. Write the ZooKeeper servers into the status. The Ensemble's controller reads them there and
 ///    starts the first member as their mirror.
@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 ///    ZooKeeper has clients of its own.
 /// 4. The member reports that it has formed, and the Ensemble's controller adds the others.
 ///
-/// From the approval on, the resource has a finalizer. A mirror that was stopped during a cutover
-/// would finish it at its next start, so a deletion waits until the outcome is known.
+/// Once approved, the resource has a finalizer. A mirror that was stopped during a cutover would
+/// finish it at its next start, so a deletion waits until the outcome is known.
 public final class MigrationPlan {
     private static final String NEEDS_BOOTSTRAP = " with spec.bootstrap.fromMigration: true";
 
@@ -214,8 +214,8 @@ public final class MigrationPlan {
         return new Step(Action.NONE, phase, message, before.servers(), before.plan());
     }
 
-    /// Returns why the first pod cannot run, such as a missing Secret, after a colon; empty if
-    /// nothing is known.
+    /// Returns a colon and the reason why the first pod cannot run, such as a missing Secret; empty
+    /// if nothing is known.
     private static String problem(Ensemble ensemble) {
         EnsembleStatus status = ensemble.getStatus();
         return Stream.ofNullable(status == null ? null : status.conditions())
@@ -243,7 +243,7 @@ public final class MigrationPlan {
             return new Step(
                     Action.NONE, Phase.Mirroring, "the Ensemble has no status yet", servers, null);
         }
-        // With the uid, an approval does not carry over to a resource that is created again.
+        // Including the uid keeps an approval from carrying over to a recreated resource.
         List<String> basis = new ArrayList<>(servers);
         basis.addFirst(status.ensembleId());
         String id = PlanId.of(String.join("\n", basis), facts.resource().getMetadata().getUid());

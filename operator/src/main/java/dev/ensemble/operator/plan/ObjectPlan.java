@@ -52,7 +52,7 @@ final class ObjectPlan {
         return rejected == null ? null : rejected.reason();
     }
 
-    /// Adds to a wait why pods are rejected, as its first reason.
+    /// Prepends the reason why pods are rejected to the reasons of a wait.
     static Step explainWait(ObjectFacts objects, Step step) {
         Diagnosis problem = podProblem(objects);
         if (problem == null || !(step instanceof Step.Wait wait)) {

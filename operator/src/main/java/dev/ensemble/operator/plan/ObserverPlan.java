@@ -67,7 +67,7 @@ public final class ObserverPlan {
         return waiting.isEmpty() ? null : new Step.Wait(waiting);
     }
 
-    /// Returns texts on what is wrong with the observers.
+    /// Returns messages about what is wrong with the observers.
     public static List<String> observerProblems(Facts facts) {
         List<String> waiting = new ArrayList<>();
         ObserverFacts observers = facts.observers();

@@ -14,19 +14,19 @@ import java.util.List;
 /// the checks is the priority:
 ///
 /// 1. Record that the ensemble has formed.
-/// 2. Let volumes grow: a full disk must recover before the steps that need healthy members.
+/// 2. Expand volumes: a full disk must recover before the steps that need healthy members.
 /// 3. Restart outdated members that do not work, and replace the volumes of broken ones.
 /// 4. Add or remove observers.
-/// 5. Finish a change of the voters that has begun.
+/// 5. Finish a change of the voters that is in progress.
 /// 6. Restart outdated members one by one.
-/// 7. Move one step towards TLS or back.
-/// 8. Begin a change of the voters.
+/// 7. Move one step toward TLS or back.
+/// 8. Start a change of the voters.
 /// 9. Replace the volumes of healthy members one by one.
 /// 10. Delete volumes that no member uses.
 /// 11. Remove client ports from the committed configuration.
-/// 12. Move the leadership into the preferred zone.
+/// 12. Move leadership into the preferred zone.
 ///
-/// A decision depends on the present facts alone and no state is kept between decisions. A member
+/// A decision depends only on the current facts, and no state is kept between decisions. A member
 /// that does not come back after a restart therefore blocks the next restart, and the operator may
 /// crash between any two steps.
 public final class Plan {
@@ -81,9 +81,9 @@ public final class Plan {
         return step == null ? new Step.Nothing() : step;
     }
 
-    /// Earlier releases committed a client port with each member. Some clients (Curator's) connect
-    /// to the address that they read there, although they need the TLS port or cannot reach the
-    /// pods from outside.
+    /// Earlier releases committed a client port with each member. Some clients, such as Curator,
+    /// connect to the address that they read there, even if they need the TLS port or cannot reach
+    /// the pods from outside.
     private static @Nullable Step removeClientPorts(Facts facts) {
         Leadership.Leader leader = facts.leader();
         if (leader == null || !leader.confirmed() || !voterProblems(facts).isEmpty()) {
@@ -103,7 +103,7 @@ public final class Plan {
                 : new Step.RemoveClientPorts(leader.myid(), configuration.version(), members);
     }
 
-    /// A wait for work that goes on in the background and blocks no other step.
+    /// Returns a wait for work that continues in the background and blocks no other step.
     private static @Nullable Step nonBlockingWaits(Facts facts) {
         List<String> waiting = new ArrayList<>();
         for (Step each :
@@ -140,8 +140,8 @@ public final class Plan {
                                 each.synced() && each.report() != null && each.report().formed());
     }
 
-    /// Returns texts on what is wrong with the voters, in the form "e-1 to be ready"; empty if all
-    /// are healthy and a leader is known.
+    /// Returns messages about what is wrong with the voters, in the form "e-1 to be ready"; empty
+    /// if all are healthy and a leader is known.
     public static List<String> voterProblems(Facts facts) {
         List<String> waiting = new ArrayList<>();
         for (Member member : facts.voters()) {

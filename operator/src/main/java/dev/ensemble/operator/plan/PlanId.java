@@ -12,8 +12,9 @@ final class PlanId {
 
     private PlanId() {}
 
-    /// Returns a hash of everything that the approval covers, so other facts need another approval.
-    /// Approvals are stored in specs: the same facts must have the same id in every release.
+    /// Returns a hash of everything that the approval covers, so different facts need a new
+    /// approval. Approvals are stored in specs, so the same facts must have the same id in every
+    /// release.
     static String of(String... facts) {
         try {
             byte[] text = String.join("\n", facts).getBytes(UTF_8);

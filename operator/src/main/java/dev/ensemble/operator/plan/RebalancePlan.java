@@ -49,7 +49,7 @@ public final class RebalancePlan {
                 : null;
     }
 
-    /// Returns the run for the present server processes; null if none has been started.
+    /// Returns the run for the current server processes; null if none has been started.
     public static @Nullable Run currentRun(Facts facts, RebalanceFacts rebalance) {
         String id = runId(facts);
         return rebalance.runs().values().stream()

@@ -11,7 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// An approved recovery. Its [#text], `TIME.UID,MYID,ZXID`, is stored in the status and in
-/// annotations, and members get it as `--recovery`. A later decision has a greater text.
+/// annotations, and members get it as `--recovery`. The text of a later decision sorts after that
+/// of an earlier one.
 ///
 /// @param id the time of the approval and the uid of the `EnsembleRecovery`
 /// @param myid the member whose data the ensemble continues with

@@ -167,16 +167,16 @@ public final class RecoveryPlan {
                 basis, resource.getMetadata().getUid(), String.valueOf(facts.lastRecovery()));
     }
 
-    /// The way out that the operator offers.
+    /// The recovery option that the operator offers.
     public sealed interface Choice {
         /// The operator offers none.
         record NotPossible(String reason) implements Choice {}
 
         /// The ensemble continues with the data of one member.
         ///
-        /// @param basis the facts that the choice is based on, as a text. Its hash is the id that a
-        ///   person approves, so other facts need another approval
-        /// @param explanation consequences, for the person who approves
+        /// @param basis the facts that the choice is based on, as text. Its hash is the id that a
+        ///     user approves, so different facts need a new approval
+        /// @param explanation the consequences, for the user who approves
         record ContinueWithMember(MemberData survivor, String basis, String explanation)
                 implements Choice {}
 
@@ -190,14 +190,14 @@ public final class RecoveryPlan {
 
     /// The backup to restore.
     ///
-    /// @param location file and volume claim or bucket, for people
+    /// @param location file and PVC or bucket, in human-readable form
     /// @param contents its zxid, time and ensemble; null if no `EnsembleBackup` describes the file
     public record BackupSource(String location, @Nullable String contents) {}
 
     /// Returns the restore of a backup, with its consequences.
     ///
-    /// The basis names the members that hold data, but not how much: a running ensemble writes on,
-    /// and all of it is given up anyway.
+    /// The basis names the members that hold data, but not how much: a running ensemble keeps
+    /// writing, and all of that data is discarded anyway.
     ///
     /// @param members all members that should exist
     /// @param into name of the member whose volume receives the backup
@@ -266,7 +266,7 @@ public final class RecoveryPlan {
                         Labels.pod(facts.name(), restore.ordinal()));
     }
 
-    /// Returns the way out without a backup: the member with the newest data, or why none can be
+    /// Returns the option without a backup: the member with the newest data, or why none can be
     /// chosen.
     ///
     /// @param members all members that should exist

@@ -16,8 +16,8 @@ import java.util.List;
 /// and the leader reports that it is safe to stop (safety rule 16).
 ///
 /// Example with members 1, 2 and 3, where 1 leads and the StorageClass has changed: replace 2, wait
-/// until it votes again, replace 3, wait, then let 1 hand over and replace it. If 2 does not come
-/// back, for example because the class does not exist, 1 and 3 keep their volumes.
+/// until it votes again, replace 3, wait, then transfer leadership away from 1 and replace it. If 2
+/// does not come back, for example because the class does not exist, 1 and 3 keep their volumes.
 public final class ReplacementPlan {
     private ReplacementPlan() {}
 
@@ -40,8 +40,8 @@ public final class ReplacementPlan {
                 .orElse(null);
     }
 
-    /// A member that merely lags keeps its volumes unless a person asks: it will be back sooner
-    /// with its data.
+    /// A member that merely lags keeps its volumes unless a user requests their replacement,
+    /// because it recovers faster with its data.
     private static boolean isBroken(Facts facts, Member member) {
         if (member.synced() || facts.observers().isInSync(member)) {
             return false;
@@ -51,8 +51,9 @@ public final class ReplacementPlan {
                 || member.volumes().stream().anyMatch(each -> each.capacityBytes() == 0);
     }
 
-    /// Returns whether all other voters are in sync and keep their volumes. Two bad disks of five
-    /// would wait for each other, so voters that are out and also marked by a person are excused.
+    /// Returns whether all other voters are in sync and keep their volumes. Two bad disks out of
+    /// five would wait for each other, so a voter may be out of sync if a user has marked both
+    /// members for replacement.
     private static boolean areOthersIntact(Facts facts, Member member) {
         return facts.voters().stream()
                 .filter(each -> each.myid() != member.myid())
@@ -170,8 +171,8 @@ public final class ReplacementPlan {
         return member.volumes().stream().anyMatch(VolumeState::replacementRequested);
     }
 
-    /// All volumes of the member are replaced: a log is useless without its snapshots, and the
-    /// other way round.
+    /// All volumes of the member are replaced: a log is useless without its snapshots, and vice
+    /// versa.
     private static Step replace(Facts facts, Member member, RestartMethod method) {
         PodState pod = member.pod();
         return new Step.ReplaceVolumes(
@@ -181,8 +182,8 @@ public final class ReplacementPlan {
                 method,
                 member.volumes().stream()
                         .filter(each -> !each.deleting())
-                        // The PVC that is the reason goes last, so that a crash in between loses no
-                        // request.
+                        // The PVC that caused the replacement is deleted last, so that a crash in
+                        // between does not lose the request.
                         .sorted(Comparator.comparing(each -> each.needsReplacement(facts.goal())))
                         .map(each -> new Step.DeleteVolume(each.claim(), each.uid()))
                         .toList(),

@@ -18,10 +18,11 @@ import java.util.Optional;
 /// to stop.
 ///
 /// Example with members 1, 2 and 3, all outdated and healthy, where 1 leads: restart 2, wait until
-/// it is ready and in sync, restart 3, then let 1 hand over to 2 or 3 and restart 1.
+/// it is ready and in sync, restart 3, then transfer leadership to 2 or 3 and restart 1.
 final class RestartPlan {
-    /// Orders the candidates for a hand-over: first those that reach the most members, since the
-    /// leader rejects others; then those that will not be restarted soon; then the smallest lag.
+    /// Orders the candidates for a leadership transfer: first those that reach the most members,
+    /// since the leader rejects others; then those that will not be restarted soon; then by
+    /// smallest lag.
     static final Comparator<Member> BEST_SUCCESSOR =
             Comparator.comparingLong(Member::unreachedMembers)
                     .thenComparing(each -> !each.upToDate())
@@ -30,9 +31,9 @@ final class RestartPlan {
 
     private RestartPlan() {}
 
-    /// Restarts an outdated member that never started or crashes again and again. It serves nobody,
-    /// so its restart is safe even without a quorum; this is how a corrected spec replaces a bad
-    /// image. The same is true for a member that has no vote and is not ready.
+    /// Restarts an outdated member that never started or is crash-looping. It serves nobody, so its
+    /// restart is safe even without a quorum; this is how a corrected spec replaces a bad image.
+    /// The same is true for a member that has no vote and is not ready.
     ///
     /// @return null if there is no such member
     static @Nullable Step repairBroken(Facts facts) {
@@ -60,10 +61,10 @@ final class RestartPlan {
         return null;
     }
 
-    /// Restarts the member that a person chose to continue with after a loss of the quorum, before
-    /// any other one: the restart informs it of the decision. The other members restart once it
-    /// leads, and then replace their own data. Without a leader this member serves nobody, so the
-    /// restart costs nothing.
+    /// Restarts the member that a user chose to continue with after a quorum loss, before any
+    /// other: the restart passes the decision to it. The other members restart once it leads, and
+    /// then replace their own data. Without a leader this member serves nobody, so the restart
+    /// costs nothing.
     private static @Nullable Step restartRecoverySurvivor(Facts facts) {
         if (facts.goal().recoverySurvivor() == 0
                 || facts.leader() != null
@@ -115,9 +116,9 @@ final class RestartPlan {
         return broken != null ? broken : restartInSync(facts, outdated, leader);
     }
 
-    /// Restarts an outdated voter that is out of sync: the quorum already does without it. If
-    /// kubelet still calls it ready, it is evicted and not deleted, because the disruption budget
-    /// counts ready pods.
+    /// Restarts an outdated voter that is out of sync, since the quorum already works without it.
+    /// If kubelet still reports it as ready, it is evicted and not deleted, because the disruption
+    /// budget counts ready pods.
     private static @Nullable Step restartOutOfSync(Facts facts, List<Member> outdated) {
         List<Member> outOfSync = facts.voters().stream().filter(each -> !each.synced()).toList();
         if (outOfSync.isEmpty()) {
@@ -220,7 +221,7 @@ final class RestartPlan {
                                         member.name(), facts.goal().restarts().minReadySeconds()));
     }
 
-    /// Restarts outdated observers before any voter, as a trial of the new revision: if one does
+    /// Restarts outdated observers before any voter, as canaries for the new revision: if one does
     /// not come back, no voter is restarted. An observer that is not in the configuration yet
     /// cannot be ready, and is not waited for.
     ///

@@ -25,8 +25,8 @@ final class ScalePlan {
 
     private ScalePlan() {}
 
-    /// Returns the next step of a change that has begun, or of the removal of voters; null if there
-    /// is none.
+    /// Returns the next step of a change in progress, or of the removal of voters; null if there is
+    /// none.
     static @Nullable Step continueChange(Facts facts) {
         Leadership.Leader leader = facts.leader();
         if (leader == null) {
@@ -111,7 +111,7 @@ final class ScalePlan {
     }
 
     private static Step removeVotes(Facts facts, Leadership.Leader leader, Set<Integer> leaving) {
-        // Remove a voter that is out of sync first, since the quorum already does without it; then
+        // Remove a voter that is out of sync first, since the quorum already works without it; then
         // the one with the highest myid.
         List<Integer> order =
                 leaving.stream()
@@ -163,7 +163,7 @@ final class ScalePlan {
         return facts.members().stream().anyMatch(each -> each.myid() == myid && each.synced());
     }
 
-    /// Deletes the pods of members that have no vote any more.
+    /// Deletes the pods of members that no longer have a vote.
     private static Step removePods(Facts facts, Leadership.Leader leader) {
         if (leader.configuration().pending() || !leader.confirmed()) {
             return new Step.Wait("a majority of the voters to confirm the smaller configuration");

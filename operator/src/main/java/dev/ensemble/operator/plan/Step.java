@@ -15,11 +15,12 @@ public sealed interface Step {
     /// Everything is as the spec asks.
     record Nothing() implements Step {}
 
-    /// Another step can only follow when something has become true.
+    /// The next step has to wait for a condition.
     ///
-    /// @param waitingFor conditions that must become true, for people, the most important one first
-    /// @param planned whether the spec asks for this wait: for a maintenance window or a person's
-    ///   approval. It may last for days and needs no alert
+    /// @param waitingFor human-readable conditions that must become true, the most important one
+    ///     first
+    /// @param planned whether the spec asks for this wait: for a maintenance window or a user's
+    ///     approval. It may last for days and needs no alert
     record Wait(List<String> waitingFor, boolean planned) implements Step {
         public Wait(List<String> waitingFor) {
             this(waitingFor, false);
@@ -44,7 +45,7 @@ public sealed interface Step {
     /// Create or update cert-manager's `Certificate` of this name.
     record RequestCertificate(String name) implements Action {}
 
-    /// Bring objects to their desired state, in this order. No member restarts by that.
+    /// Bring objects to their desired state, in this order. This restarts no member.
     record ApplyObjects(List<ObjectFacts.Change> changes) implements Action {}
 
     /// Make the StatefulSet controller retry the pods that Kubernetes rejected.
@@ -55,7 +56,7 @@ public sealed interface Step {
     /// Create the first member's PVCs and the Job that restores a backup to them.
     record RestoreBackup() implements Action {}
 
-    /// Create the Jobs that report how new the data of ZooKeeper servers is.
+    /// Create the Jobs that report how recent the data of ZooKeeper servers is.
     ///
     /// @param servers positions of the servers in `spec.bootstrap.fromZooKeeper`
     record InspectZooKeeper(List<Integer> servers) implements Action {}
@@ -82,19 +83,19 @@ public sealed interface Step {
     ///
     /// @param uid uid of the pod that the decision is about; a newer pod of that name is left alone
     /// @param method whether the disruption budget is respected
-    /// @param reason text for people
+    /// @param reason human-readable text
     record Restart(int myid, String pod, String uid, RestartMethod method, String reason)
             implements Action {}
 
     /// Change the number of pods in the voters' StatefulSet. New members do not vote yet, and the
-    /// removed ones do not vote any more.
+    /// removed ones no longer vote.
     record ScaleVoterPods(int from, int to) implements Action {}
 
-    /// Change the voters by one transaction of the ensemble.
+    /// Change the voters in one transaction of the ensemble.
     ///
     /// @param leader myid of the leader, which receives the request
     /// @param version version of the configuration that the decision is based on; the leader
-    ///   refuses if it has another one
+    ///     rejects the change on a mismatch
     /// @param add myids
     /// @param remove myids
     record ChangeVoters(int leader, String version, List<Integer> add, List<Integer> remove)
@@ -106,14 +107,14 @@ public sealed interface Step {
     }
 
     /// Change the number of pods in the observers' StatefulSet. New observers are not in the
-    /// configuration yet, and the removed ones are not in it any more.
+    /// configuration yet, and the removed ones are no longer in it.
     record ScaleObserverPods(int from, int to) implements Action {}
 
-    /// Change the observers in the configuration by one transaction of the ensemble.
+    /// Change the observers in the configuration in one transaction of the ensemble.
     ///
     /// @param leader myid of the leader, which receives the request
     /// @param version version of the configuration that the decision is based on; the leader
-    ///   refuses if it has another one
+    ///     rejects the change on a mismatch
     /// @param add myids
     /// @param remove myids
     record ChangeObservers(int leader, String version, List<Integer> add, List<Integer> remove)
@@ -124,12 +125,12 @@ public sealed interface Step {
         }
     }
 
-    /// Remove the client port from the `server.N` lines of members by one transaction of the
+    /// Remove the client port from the `server.N` lines of members in one transaction of the
     /// ensemble. The members still listen on the client port of their configuration file.
     ///
     /// @param leader myid of the leader, which receives the request
     /// @param version version of the configuration that the decision is based on; the leader
-    ///   refuses if it has another one
+    ///     rejects the change on a mismatch
     /// @param myids the members
     record RemoveClientPorts(int leader, String version, List<Integer> myids) implements Action {
         public RemoveClientPorts {
@@ -137,38 +138,37 @@ public sealed interface Step {
         }
     }
 
-    /// Let the leader hand over its leadership.
+    /// Transfer leadership.
     ///
     /// @param from myid of the leader
     /// @param to myid of its successor
-    /// @param reason text for people
+    /// @param reason human-readable text
     record HandOver(int from, int to, String reason) implements Action {}
 
-    /// Let a member spread the clients evenly, in the background.
+    /// Ask a member to spread the clients evenly, in the background.
     record StartRebalance(int myid, String id) implements Action {}
 
-    /// End the rebalancing that a member coordinates.
+    /// Stop the rebalancing that a member coordinates.
     record StopRebalance(int myid, String id) implements Action {}
 
-    /// Let a volume grow.
+    /// Expand a volume.
     record GrowVolume(String claim, long bytes) implements Action {}
 
-    /// Delete a StatefulSet without its pods and create it again: size and class of the volumes
-    /// that it creates cannot be changed.
+    /// Delete a StatefulSet without its pods and recreate it, because size and class in its volume
+    /// templates are immutable.
     ///
     /// @param observers whether this is the observers' StatefulSet and not the voters'
     record ReplaceStatefulSet(boolean observers) implements Action {}
 
     /// Delete the volume of a removed member.
     ///
-    /// @param uid uid of the claim that the decision is about; a newer claim of that name is left
-    ///   alone
+    /// @param uid uid of the PVC that the decision is about; a newer PVC of that name is left alone
     record DeleteVolume(String claim, String uid) implements Action {}
 
     /// Give a member new, empty volumes: remove its pod and delete its PVCs.
     ///
     /// @param uid uid of the pod that the decision is about; null if no pod has to be removed
-    /// @param reason text for people
+    /// @param reason human-readable text
     record ReplaceVolumes(
             int myid,
             String pod,
@@ -182,7 +182,8 @@ public sealed interface Step {
         }
     }
 
-    /// A step of [RetentionPlan]. Its objects are changed only in the version that was read.
+    /// A step of [RetentionPlan]. Its objects are changed only if they still have the version that
+    /// was read.
     sealed interface Retention extends Action {}
 
     /// Set the retention policy of StatefulSets to `Retain`, then remove StatefulSets and pods from
@@ -202,11 +203,11 @@ public sealed interface Step {
 
     /// How a pod is removed, so that the StatefulSet creates it again.
     enum RestartMethod {
-        /// By the Eviction API, which respects the disruption budget: the operator and `kubectl
-        /// drain` never stop two members at once.
+        /// Through the Eviction API, which respects the disruption budget, so the operator and
+        /// `kubectl drain` never stop two members at once.
         EVICT,
-        /// Directly. Only for members that are out of sync or do not run, whose end does not affect
-        /// the quorum.
+        /// By deleting it. Only for members that are out of sync or not running, whose loss does
+        /// not affect the quorum.
         DELETE
     }
 }

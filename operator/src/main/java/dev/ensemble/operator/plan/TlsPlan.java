@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// Decides the way from plaintext to TLS and back, one stage at a time. Each stage changes the pod
-/// template, so all members restart one by one. The next stage begins when every member is healthy
-/// and runs with the configuration of this one; members of two neighbouring stages understand each
-/// other.
+/// Decides the transition from plaintext to TLS and back, one stage at a time. Each stage changes
+/// the pod template, so all members restart one by one. The next stage starts when every member is
+/// healthy and runs with the configuration of this one; members of two adjacent stages
+/// interoperate.
 final class TlsPlan {
     private TlsPlan() {}
 

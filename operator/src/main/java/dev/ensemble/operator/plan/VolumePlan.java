@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /// Decides on the members' volumes. Volumes grow when the spec asks for a larger size. They are
-/// deleted only after their member was removed, and only if the spec says so.
+/// deleted only after their member was removed, and only if the spec allows it.
 public final class VolumePlan {
     private VolumePlan() {}
 
-    /// Lets volumes grow. Needs neither a quorum nor running members, because a full disk may be
-    /// the reason why there are none.
+    /// Expands volumes. Needs neither a quorum nor running members, because a full disk may be the
+    /// reason why there are none.
     ///
-    /// @return null if all volumes ask for the wanted size
+    /// @return null if all volumes request the desired size
     static @Nullable Step grow(Facts facts) {
         for (Member member : facts.allMembers()) {
             for (VolumeState volume : member.volumes()) {
@@ -31,7 +31,7 @@ public final class VolumePlan {
         if (!hasOutdatedTemplate(facts)) {
             return null;
         }
-        // While the StatefulSet is deleted no controller would recreate a pod that ends.
+        // While the StatefulSet is deleted, no controller would recreate a terminating pod.
         List<String> ending =
                 facts.allMembers().stream()
                         .filter(each -> each.pod() != null && each.pod().terminating())
@@ -77,7 +77,7 @@ public final class VolumePlan {
         return waiting.isEmpty() ? null : new Step.Wait(waiting);
     }
 
-    /// Returns the members whose PVC a person has deleted while their pod still uses it.
+    /// Returns the members whose PVC a user has deleted while their pod still uses it.
     public static List<Member> withDeletedVolumes(Facts facts) {
         List<Member> replacing = ReplacementPlan.candidates(facts);
         return facts.expectedMembers().stream()

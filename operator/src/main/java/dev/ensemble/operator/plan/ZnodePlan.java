@@ -122,7 +122,7 @@ public record ZnodePlan(
         return new Step.Provide(false, now.isBefore(end) ? end : null);
     }
 
-    /// The owner of the Ensemble was promised that a revoked tenant's data is kept.
+    /// The Ensemble's owner can rely on a revoked tenant's data being kept.
     ///
     /// @param denial the outcome of the [#denial]; null if there is none
     public static Reclaim reclaim(@Nullable ZnodeReason denial) {

@@ -34,7 +34,7 @@ public record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
     public enum Admission {
         ADMITTED,
         DENIED,
-        /// The answer depends on labels that the operator may not read. This neither grants access
+        /// The result depends on labels that the operator may not read. This neither grants access
         /// nor revokes it.
         UNKNOWN
     }
@@ -94,8 +94,8 @@ public record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
                                 it -> isAtOrBelow(path, it.path()) || isAtOrBelow(it.path(), path));
     }
 
-    /// Returns whether a namespace may use an identity. Limits apply by identity, so a namespace
-    /// that could name the identity of another one could slow that one down.
+    /// Returns whether a namespace may use an identity. Limits apply per identity, so a namespace
+    /// that could name another's identity could throttle it.
     boolean allowsIdentity(String namespace, Identity identity) {
         return namespace.equals(ownNamespace)
                 || orEmpty(spec.allowedIdentities()).stream()
@@ -129,9 +129,9 @@ public record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
         return path.equals(root) || path.startsWith(root + "/");
     }
 
-    /// Returns the limits in force, by their names in the HTTP API: for each the requested value,
+    /// Returns the effective limits, by their names in the HTTP API: for each the requested value,
     /// else the default, and at most the maximum. A larger request is capped, not rejected, so that
-    /// a new maximum also binds existing tenants.
+    /// a new maximum also applies to existing tenants.
     public Map<String, Long> limits(@Nullable Quota quota, @Nullable Limits limits) {
         Map<String, Long> wanted = byName(spec.defaultQuota(), spec.defaultLimits());
         wanted.putAll(byName(quota, limits));

@@ -56,7 +56,7 @@ public enum ZnodeReason {
         return readiness;
     }
 
-    /// Returns the meaning; the documentation's table is made of it.
+    /// Returns the meaning. The documentation's table is generated from it.
     public String meaning() {
         return meaning;
     }

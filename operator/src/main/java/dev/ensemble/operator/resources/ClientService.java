@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The Service for clients in the cluster. It leads to any ready member.
+/// The Service for clients in the cluster. It routes to any ready member.
 public final class ClientService {
     private ClientService() {}
 
@@ -49,8 +49,8 @@ public final class ClientService {
 
     /// Returns the policy of the spec; null leaves it to Kubernetes.
     ///
-    /// One family alone means `SingleStack`. It must be set, since Kubernetes would keep the
-    /// dual-stack policy of an existing Service and refuse to take its second family away.
+    /// A single family means `SingleStack`. It must be set explicitly, since Kubernetes would keep
+    /// the dual-stack policy of an existing Service and reject the removal of its second family.
     static @Nullable String ipFamilyPolicy(RenderContext context) {
         EnsembleSpec.IpFamilyPolicy policy = context.spec().listeners().ipFamilyPolicy();
         if (policy == null && ipFamilies(context).size() == 1) {

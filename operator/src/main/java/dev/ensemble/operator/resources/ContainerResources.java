@@ -12,9 +12,9 @@ import java.math.BigDecimal;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// CPU and memory of the server's container, and the heap size that fits. An amount that the spec
-/// leaves out gets a default: without a memory limit the JVM would size its heap by the memory of
-/// the node, and a pod without requests is the first one to be evicted.
+/// CPU and memory of the server's container, and the matching heap size. An amount that the spec
+/// omits gets a default: without a memory limit the JVM would size its heap by the node's memory,
+/// and a pod without requests is the first to be evicted.
 public final class ContainerResources {
     private static final String CPU = "cpu";
     private static final String MEMORY = "memory";
@@ -23,9 +23,9 @@ public final class ContainerResources {
     private static final int PERCENT = 100;
     private static final long GIB = 1L << 30;
 
-    /// With this `maxRAMPercentage` the heap gets a larger part of the memory above 1Gi, because
-    /// what the JVM needs beside the heap hardly grows. The API server stores the default in the
-    /// resource, so it cannot be told from the same value given by a user.
+    /// With this `maxRAMPercentage` the heap gets a larger share of the memory above 1Gi, because
+    /// the JVM's non-heap memory hardly grows. The API server stores the default in the resource,
+    /// so it is indistinguishable from the same value set by a user.
     private static final int DEFAULT_HEAP_PERCENT = 60;
 
     private static final int LARGE_HEAP_PERCENT = 80;
@@ -33,7 +33,7 @@ public final class ContainerResources {
     private ContainerResources() {}
 
     /// @param templateVersion version of the pod template, see [PodDefaults]
-    /// @throws InvalidSpecException if the spec's resources are not valid in a pod
+    /// @throws InvalidSpecException if the spec's resources are invalid in a pod
     public static ResourceRequirements of(EnsembleSpec spec, int templateVersion)
             throws InvalidSpecException {
         String field =

@@ -49,9 +49,9 @@ public final class ExternalService {
                         .withLoadBalancerSourceRanges(ranges == null ? List.of() : ranges)
                         .endSpec()
                         .build();
-        // Load balancers add annotations of their own, so the operator cannot tell a removed
-        // annotation of the spec from a foreign one. Another hash shows that the Service must be
-        // applied again.
+        // Load balancers add their own annotations, so the operator cannot distinguish an
+        // annotation that was removed from the spec from a foreign one. A changed hash shows that
+        // the Service must be applied again.
         return new ServiceBuilder(service)
                 .editMetadata()
                 .addToAnnotations(Labels.REVISION, StatefulSets.contentHash(service))
@@ -102,7 +102,7 @@ public final class ExternalService {
                                         Stream.ofNullable(each.getIp())));
     }
 
-    /// Returns whether a node forwards connections to this address of its own: only those of the
+    /// Returns whether a node forwards connections on this address, which requires one of the
     /// Service's IP families.
     private static boolean isServed(Service there, String address) {
         List<String> families = there.getSpec().getIpFamilies();

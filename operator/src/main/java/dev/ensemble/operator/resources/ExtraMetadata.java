@@ -22,7 +22,8 @@ public record ExtraMetadata(Map<String, String> labels, Map<String, String> anno
     public static final ExtraMetadata NONE = new ExtraMetadata(Map.of(), Map.of());
 
     /// Annotations that list the keys which came from the spec. Server-side apply does not manage
-    /// PVCs and Secrets, so a key that left the spec could not be told from another tool's.
+    /// PVCs and Secrets, so a key that was removed from the spec would be indistinguishable from
+    /// another tool's.
     private static final String LABEL_KEYS = "ensemble.dev/inherited-labels";
 
     private static final String ANNOTATION_KEYS = "ensemble.dev/inherited-annotations";

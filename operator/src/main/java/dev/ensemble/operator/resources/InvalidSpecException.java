@@ -2,7 +2,7 @@ package dev.ensemble.operator.resources;
 
 import dev.ensemble.operator.api.SpecRules;
 
-/// Thrown if a part of the spec that is copied to a Kubernetes object is not valid there.
+/// Thrown if a part of the spec that is copied to a Kubernetes object is invalid there.
 public final class InvalidSpecException extends Exception {
     private static final long serialVersionUID = 1;
 

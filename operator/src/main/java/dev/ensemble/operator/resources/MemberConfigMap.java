@@ -7,9 +7,9 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 
 import java.util.Map;
 
-/// The ConfigMap with `zoo.cfg` and the public keys by which members recognise the operator. It has
-/// a fixed name, because a new name in the pod template would restart all members at each change of
-/// the membership.
+/// The ConfigMap with `zoo.cfg` and the public keys with which members authenticate the operator.
+/// It has a fixed name, because a new name in the pod template would restart all members at each
+/// membership change.
 public final class MemberConfigMap {
     public static final String ZOO_CFG = "zoo.cfg";
     static final String OPERATOR_KEYS = "operator-keys.pem";

@@ -18,16 +18,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// The NetworkPolicy that restricts which pods can connect to the members. Kubernetes always lets
-/// the probes of a member's own node pass.
+/// The NetworkPolicy that restricts which pods can connect to the members. Kubernetes always admits
+/// probes from a member's own node.
 public final class MemberNetworkPolicy {
 
     private MemberNetworkPolicy() {}
 
-    /// Returns the policy. If the spec disables it, this is a policy that admits everything: it
-    /// replaces one that may exist, since the operator deletes no objects here.
+    /// Returns the policy. If the spec disables it, this is a policy that admits everything. It
+    /// replaces an existing one if the operator lacks the permission to delete that.
     ///
-    /// @throws InvalidSpecException if `spec.networkPolicy.clientsFrom` is not valid in a
+    /// @throws InvalidSpecException if `spec.networkPolicy.clientsFrom` is invalid in a
     ///     NetworkPolicy
     public static NetworkPolicy of(RenderContext context) throws InvalidSpecException {
         return new NetworkPolicyBuilder()
@@ -101,8 +101,8 @@ public final class MemberNetworkPolicy {
                             FreeFormFields.parse(field, from.get(i), NetworkPolicyPeer.class)));
         }
         if (!clients.isEmpty() && ExternalService.isWanted(spec)) {
-            // Connections from outside may arrive with the address of any node, which no narrower
-            // rule can recognise.
+            // External connections may arrive with the address of any node, which no narrower rule
+            // can match.
             clients.add(addresses("0.0.0.0/0"));
             clients.add(addresses("::/0"));
         }

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 /// The voters' StatefulSet of an ensemble that mirrors ZooKeeper. Its only pod runs `ensemble
 /// mirror start` instead of `ensemble serve`.
 ///
-/// The revision is that of a template with `serve`: once the mirror has become a member, its
-/// process goes on, and the pod is not outdated. The command in its arguments then does what
-/// `serve` does.
+/// The revision is that of a template with `serve`, so once the mirror has become a member, its
+/// process keeps running and the pod is not outdated. The command in its arguments then behaves
+/// like `serve`.
 public final class MirrorSet {
     private static final String TLS = "zookeeper-tls";
     private static final String FOLDER = "/etc/zookeeper-tls/";
@@ -39,7 +39,7 @@ public final class MirrorSet {
 
     private MirrorSet() {}
 
-    /// Returns the StatefulSet. Without servers it has no pod, and arguments with which none could
+    /// Returns the StatefulSet. Without servers it has no pod, and its arguments would let none
     /// start: `serve` would form an ensemble without data.
     ///
     /// @param serving the StatefulSet of the first member alone
@@ -60,7 +60,7 @@ public final class MirrorSet {
                         "/etc/ensemble/" + MemberConfigMap.ZOO_CFG,
                         "--myid",
                         Integer.toString(spec.firstMyid())));
-        // TLS between the members says nothing about ZooKeeper.
+        // TLS between the members does not imply TLS to ZooKeeper.
         arguments.addAll(tls == null ? List.of("--plaintext") : tlsOptions(tls));
         if (sasl != null) {
             arguments.addAll(saslOptions(sasl, KerberosFiles.of(spec) != null));
@@ -116,8 +116,9 @@ public final class MirrorSet {
         return keys.stream().flatMap(key -> Stream.of("--sasl", key)).toList();
     }
 
-    /// Returns the options of `mirror start`. The paths contain the names of all Secrets and of the
-    /// passwords' keys: [#isOutdated] knows by the arguments that a pod has other files.
+    /// Returns the options of `mirror start`. The paths contain the names of all Secrets and
+    /// password keys, so that [#isOutdated] can detect from the arguments that a pod has different
+    /// files.
     private static List<String> tlsOptions(EnsembleMigrationSpec.QuorumTls tls) {
         String folder = FOLDER + tls.secretName() + "/";
         Map<String, String> keys = new LinkedHashMap<>();
@@ -158,7 +159,7 @@ public final class MirrorSet {
         return "passwords/" + password.secretName() + "/" + password.key();
     }
 
-    /// Returns the volume with all files of the Secret, and the passwords in a folder of their own.
+    /// Returns the volume with all files of the Secret, and the passwords in their own directory.
     private static Volume files(EnsembleMigrationSpec.QuorumTls tls) {
         List<VolumeProjection> sources = new ArrayList<>();
         sources.add(

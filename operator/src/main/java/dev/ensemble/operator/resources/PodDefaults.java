@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Values that the operator fills into the pod template where the spec leaves them out. They are
+/// Defaults that the operator fills into the pod template for fields that the spec omits. They are
 /// recorded on StatefulSet and ConfigMap, and an ensemble keeps them until its spec asks for a
-/// restart. So neither an upgrade of the operator nor another default image restarts the members.
+/// restart. So neither an operator upgrade nor a new default image restarts the members.
 ///
-/// @param templateVersion version of the way in which pod templates are built: [#FIRST_TEMPLATE] or
-///   [#NEWEST_TEMPLATE]
+/// @param templateVersion version of the pod template's layout, from [#FIRST_TEMPLATE] to
+///     [#NEWEST_TEMPLATE]
 /// @param repository repository of the server's image
 /// @param tag tag of the server's image
 /// @param pullPolicy when a node pulls the image
 /// @param hashKey key of the hash over secret settings, see [ZooCfg#restartHash(String)]; null if
-///   there is none yet. It is not recorded with the other values, because everybody who may read a
-///   StatefulSet would see it
+///     there is none yet. It is not recorded with the other values, because anyone who may read a
+///     StatefulSet would see it
 public record PodDefaults(
         int templateVersion,
         String repository,
@@ -31,7 +31,7 @@ public record PodDefaults(
     /// names a client port.
     public static final int FIRST_TEMPLATE = 1;
 
-    /// Each CPU or memory amount that the spec leaves out has its own default, and `zoo.cfg` has a
+    /// Each CPU or memory amount that the spec omits has its own default, and `zoo.cfg` has a
     /// `clientPort`.
     static final int SECOND_TEMPLATE = 2;
 
@@ -51,12 +51,11 @@ public record PodDefaults(
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,3}) (\\S+) (\\S+):([^:/\\s]+)");
     private static final Pattern IMAGE = Pattern.compile("([^@]+?)(?::([^:/@]+))?(@.+)?");
 
-    /// Defaults without a key for hashes.
+    /// Creates defaults without a hash key.
     public PodDefaults(int templateVersion, String repository, String tag, String pullPolicy) {
         this(templateVersion, repository, tag, pullPolicy, null);
     }
 
-    /// Returns a copy with a key for hashes.
     public PodDefaults withHashKey(@Nullable String key) {
         return new PodDefaults(templateVersion, repository, tag, pullPolicy, key);
     }
@@ -71,7 +70,7 @@ public record PodDefaults(
         return "%d %s %s:%s".formatted(templateVersion, pullPolicy, repository, tag);
     }
 
-    /// Returns the defaults recorded in an annotation; null if there is none or it is not valid.
+    /// Returns the defaults recorded in an annotation; null if it is missing or invalid.
     public static @Nullable PodDefaults parse(@Nullable String text) {
         Matcher matcher = TEXT.matcher(text == null ? "" : text);
         return matcher.matches()
@@ -83,11 +82,10 @@ public record PodDefaults(
                 : null;
     }
 
-    /// Returns the defaults that a member without a record was created with, read from its
-    /// container.
+    /// Infers from its container the defaults of a member that has none recorded.
     ///
     /// @param server the member's container
-    /// @param spec the spec that it was created from; what the spec sets is no default
+    /// @param spec the spec that it was created from; values that the spec sets are not defaults
     public PodDefaults inferredFrom(Container server, EnsembleSpec spec) {
         Matcher made = IMAGE.matcher(server.getImage());
         if (!made.matches()) {

@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Merges `spec.podTemplate.spec` over the pods that the operator makes. A few fields are
-/// protected: without them a member would lose its data, or the operator could not tell how it is.
+/// Merges `spec.podTemplate.spec` over the pods that the operator generates. A few fields are
+/// protected: without them a member would lose its data, or the operator could not determine its
+/// state.
 public final class PodOverrides {
     private static final String FIELD = "spec.podTemplate.spec.";
     private static final String SERVER = "server";
@@ -39,7 +40,7 @@ public final class PodOverrides {
     /// Lists of the server's container to which the user may add items.
     private static final List<String> EXTENSIBLE = List.of("env", "ports", "volumeMounts");
 
-    /// Fields that fit a member's pod only, and not that of a Job.
+    /// Fields that apply only to a member's pod, and not to that of a Job.
     private static final List<String> MEMBERS_ONLY =
             List.of(
                     "containers",
@@ -58,8 +59,7 @@ public final class PodOverrides {
 
     /// Returns a member's pod with the user's changes.
     ///
-    /// @throws InvalidSpecException if a change concerns a protected field, or is not valid in a
-    ///     pod
+    /// @throws InvalidSpecException if a change concerns a protected field, or is invalid in a pod
     static PodSpec ofMember(EnsembleSpec spec, PodSpec base) throws InvalidSpecException {
         PodSpec made = PodScheduling.apply(spec, base);
         ObjectNode given = checked(spec);
@@ -74,7 +74,7 @@ public final class PodOverrides {
 
     /// Returns the pod of a Job with those of the user's changes that concern the whole pod.
     ///
-    /// @throws InvalidSpecException if a change is not valid in a pod
+    /// @throws InvalidSpecException if a change is invalid in a pod
     public static PodSpec ofJob(EnsembleSpec spec, PodSpec base) throws InvalidSpecException {
         PodSpec made = PodScheduling.apply(spec, base);
         ObjectNode given = checked(spec);
@@ -128,7 +128,7 @@ public final class PodOverrides {
         }
     }
 
-    /// Checks that each item of the operator in a list is as it was.
+    /// Checks that the operator's items in a list are unchanged.
     private static void checkItems(String path, String list, JsonNode before, JsonNode merged)
             throws InvalidSpecException {
         String key = Objects.requireNonNull(StrategicMerge.mergeKey(list));

@@ -26,9 +26,9 @@ import java.util.Map;
 /// All values that the Kubernetes objects of an ensemble are built from.
 ///
 /// @param uid uid of the `Ensemble`, which owns the objects
-/// @param tls how far the members have come with TLS
+/// @param tls progress of the members' TLS transition
 /// @param observerSet the observers' StatefulSet; null if the ensemble never had observers
-/// @param defaults values of the operator for all ensembles
+/// @param defaults the operator's defaults for all ensembles
 public record RenderContext(
         String name,
         String namespace,
@@ -46,10 +46,10 @@ public record RenderContext(
 
     private static final String WHITELIST = "4lw.commands.whitelist";
 
-    /// Facts about the clients' access that are not in the spec.
+    /// Facts about client access that are not in the spec.
     ///
-    /// @param monitoringCommands whether `ruok`, `mntr` and `conf` are allowed if the spec says
-    ///   nothing. This is decided once, so that an upgrade opens nothing in an existing ensemble
+    /// @param monitoringCommands whether `ruok`, `mntr` and `conf` are allowed by default. This is
+    ///     decided once, so that an upgrade opens nothing in an existing ensemble
     /// @param loadBalancers host names and IP addresses of the external Services
     public record ClientAccess(boolean monitoringCommands, List<String> loadBalancers) {
         public static final ClientAccess NONE = new ClientAccess(false, List.of());
@@ -82,7 +82,7 @@ public record RenderContext(
     ///
     /// @param stage stage that the members are configured for
     /// @param plaintextPodsLeft whether some pods still have the plaintext client port
-    /// @param peersByDefault whether members use TLS among each other if the spec says nothing
+    /// @param peersByDefault whether members use TLS among each other by default
     /// @param podsWithoutPasswordLeft whether some pods cannot read an encrypted private key
     public record TlsState(
             TlsStage stage,
@@ -139,19 +139,17 @@ public record RenderContext(
     /// Values that the operator gives to every ensemble.
     ///
     /// @param podDefaults defaults for the pod template
-    /// @param operatorKeys public keys in PEM by which members recognise the operator
+    /// @param operatorKeys PEM public keys with which members authenticate the operator
     /// @param operatorNamespace namespace of the operator, for the NetworkPolicy; empty if it runs
-    ///   outside the cluster
-    /// @param cluster properties of the cluster
-    /// @param peerTls whether members of new ensembles use TLS among each other if the spec says
-    ///   nothing
+    ///     outside the cluster
+    /// @param peerTls whether members of new ensembles use TLS among each other by default
     public record OperatorDefaults(
             PodDefaults podDefaults,
             String operatorKeys,
             String operatorNamespace,
             ClusterTraits cluster,
             boolean peerTls) {
-        /// Defaults for a cluster as most installers make it, without TLS.
+        /// Defaults for a typical cluster, without TLS.
         public OperatorDefaults(
                 PodDefaults podDefaults, String operatorKeys, String operatorNamespace) {
             this(podDefaults, operatorKeys, operatorNamespace, ClusterTraits.COMMON, false);
@@ -223,12 +221,11 @@ public record RenderContext(
         return defaults.podDefaults().pullPolicy();
     }
 
-    /// Returns a copy with another number of voters' pods.
+    /// Returns a copy with a different number of voter pods.
     public RenderContext withSize(int nextSize) {
         return with(nextSize, tls, observerSet);
     }
 
-    /// Returns a copy at another TLS stage.
     public RenderContext withStage(TlsStage stage) {
         return with(
                 size(),
@@ -240,7 +237,7 @@ public record RenderContext(
                 observerSet);
     }
 
-    /// Returns a copy with another number of observers' pods.
+    /// Returns a copy with a different number of observer pods.
     public RenderContext withObservers(int nextSize) {
         Map<VolumeKind, ClaimTemplate> volumes =
                 observerSet == null ? ClaimTemplate.of(spec) : observerSet.claimTemplates();
@@ -257,7 +254,6 @@ public record RenderContext(
         return observerSet == null ? 0 : observerSet.size();
     }
 
-    /// Returns a copy with other defaults for the pod template.
     public RenderContext withPodDefaults(PodDefaults nextDefaults) {
         return with(size(), tls, observerSet, defaults.withPodDefaults(nextDefaults));
     }
@@ -285,14 +281,13 @@ public record RenderContext(
                 clients);
     }
 
-    /// Returns a copy with other facts about the clients' access.
     public RenderContext withClients(ClientAccess next) {
         return new RenderContext(
                 name, namespace, uid, spec, data, voterSet, tls, observerSet, defaults, next);
     }
 
-    /// Returns the common name of the certificates that the operator issues; null for its own
-    /// choice. A member has one certificate for clients and peers, so the name for clients wins.
+    /// Returns the common name of the certificates that the operator issues; null lets the operator
+    /// choose. A member has one certificate for clients and peers, so the name for clients wins.
     public @Nullable String commonName(TlsStage stage) {
         EnsembleSpec.Tls given = spec.tls();
         String forClients =
@@ -331,7 +326,8 @@ public record RenderContext(
                 : zooCfg().restartHash(key);
     }
 
-    /// Returns whether the pod template cannot be made yet, because its hash would reveal a secret.
+    /// Returns whether the pod template cannot be rendered yet, because its hash would reveal a
+    /// secret.
     public boolean lacksHashKey() {
         PodDefaults pods = defaults.podDefaults();
         return pods.hasPrivateKeys() && pods.hashKey() == null && zooCfg().hasSecretForRestart();
@@ -352,7 +348,7 @@ public record RenderContext(
                 .build();
     }
 
-    /// Returns the ConfigMap with the certificate authorities that clients must trust.
+    /// Returns the ConfigMap with the CAs that clients must trust.
     ///
     /// @param bundle certificates in PEM
     public ConfigMap trustedCertificates(String bundle) {
@@ -383,7 +379,7 @@ public record RenderContext(
         if (spec.storage().snapshots() != null) {
             place = place.withDataDir(VolumeKind.SNAPSHOTS.path());
             settings.put("dataLogDir", VolumeKind.LOG.path());
-            // By default the server refuses an empty log folder beside a snapshot, because the
+            // By default the server rejects an empty log directory next to a snapshot, because the
             // volume may just not be mounted. A pod never starts without its volumes, so here the
             // log is lost, and the member starts with an empty disk.
             settings.put("dataLogDir.trust.empty", "true");
@@ -392,7 +388,7 @@ public record RenderContext(
                 place,
                 settings,
                 servers,
-                // Without PVCs there is nothing to bring back, so an empty ensemble forms again.
+                // Without PVCs there is nothing to recover, so an empty ensemble forms again.
                 bootstrappedAt() == null || MemberVolumes.isEphemeral(spec)
                         ? ZooCfg.Bootstrap.UNANIMOUS
                         : ZooCfg.Bootstrap.BOOTSTRAPPED,
@@ -436,8 +432,8 @@ public record RenderContext(
                 .build();
     }
 
-    /// Returns the annotations that record identity, bootstrap, size, TLS stage and pod defaults of
-    /// the ensemble on its objects, from which the operator restores its knowledge.
+    /// Returns the annotations that record the ensemble's identity, bootstrap, size, TLS stage and
+    /// pod defaults on its objects. The operator restores its state from them.
     Map<String, String> identityAnnotations() {
         Map<String, String> annotations = new LinkedHashMap<>();
         annotations.put(Labels.SIZE, Integer.toString(size()));

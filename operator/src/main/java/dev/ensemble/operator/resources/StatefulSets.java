@@ -54,8 +54,8 @@ public final class StatefulSets {
             new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
     private static final long NON_ROOT_ID = 65532;
 
-    /// Time for the shutdown of a pod: 5 s during which it still serves, while Services stop
-    /// sending new clients, then the open requests and the end of the JVM.
+    /// Time for the shutdown of a pod: 5 s in which it still serves while Services stop sending new
+    /// clients, then time for pending requests and for the JVM to exit.
     private static final long TERMINATION_GRACE_SECONDS = 45;
 
     /// Without it, Cluster Autoscaler removes no node whose pods have an `emptyDir` on disk.
@@ -90,7 +90,7 @@ public final class StatefulSets {
 
     /// Returns the StatefulSet of the voters.
     ///
-    /// @throws InvalidSpecException if resources, affinity or tolerations in the spec are not valid
+    /// @throws InvalidSpecException if resources, affinity or tolerations in the spec are invalid
     ///     in a pod
     public static StatefulSet of(RenderContext context) throws InvalidSpecException {
         MemberSet voters = MemberSet.voters(context);
@@ -103,7 +103,7 @@ public final class StatefulSets {
     ///
     /// @param voters the StatefulSet of the voters. Both get the revision of its template: a change
     ///     that restarts voters restarts observers, too
-    /// @throws InvalidSpecException if resources, affinity or tolerations in the spec are not valid
+    /// @throws InvalidSpecException if resources, affinity or tolerations in the spec are invalid
     ///     in a pod
     static StatefulSet observers(
             RenderContext context, RenderContext.ObserverSet observers, StatefulSet voters)
@@ -404,7 +404,7 @@ public final class StatefulSets {
                         .build());
     }
 
-    /// Returns the templates of a voter's volume claims.
+    /// Returns the templates of a voter's PVCs.
     public static List<PersistentVolumeClaim> claimTemplates(RenderContext context) {
         return claimTemplates(context, MemberSet.voters(context));
     }
@@ -416,8 +416,8 @@ public final class StatefulSets {
                 .toList();
     }
 
-    /// Returns the template of a claim. It records the id of the ensemble, which identifies the
-    /// data even after the `Ensemble` was deleted.
+    /// Returns a PVC template. It records the id of the ensemble, which identifies the data even
+    /// after the `Ensemble` was deleted.
     private static PersistentVolumeClaim claimTemplate(
             RenderContext context, MemberSet set, VolumeKind kind, ClaimTemplate template) {
         ObjectMeta metadata =

@@ -47,11 +47,11 @@ final class TlsFiles {
 
     private static final String PASSWORD = "password";
 
-    /// Folder of the keys that the operator issues, for both kinds of connections.
+    /// Directory of the keys that the operator issues, for both kinds of connections.
     private static final String OWN = "own";
 
-    /// Number of voters that get a certificate from the beginning, so that scaling up does not have
-    /// to wait for one.
+    /// Number of voters that get a certificate in advance, so that scaling up does not have to wait
+    /// for one.
     private static final int CERTIFICATES_IN_ADVANCE = 9;
 
     private TlsFiles() {}
@@ -233,8 +233,8 @@ final class TlsFiles {
         return owners;
     }
 
-    /// Returns the names of a certificate that one member uses for members and clients. None of
-    /// them fits another member, so no member can pass for another one.
+    /// Returns the names in a certificate that one member uses for members and clients. None of
+    /// them matches another member, so no member can impersonate another.
     private static List<String> ownNames(
             RenderContext context, TlsStage stage, String pod, int myid) {
         List<String> names = new ArrayList<>();

@@ -33,10 +33,10 @@ public final class ZnodeSecret {
     private static final String TLS_CONNECT_STRING = "tlsConnectString";
     private static final String CA = "ca.crt";
 
-    /// Annotation: since when the password is valid.
+    /// Annotation: when the password became valid.
     private static final String SINCE = "ensemble.dev/password-since";
 
-    /// Annotation: value of `spec.rotatedAt` for which the password was made.
+    /// Annotation: value of `spec.rotatedAt` for which the password was generated.
     private static final String ROTATED_AT = "ensemble.dev/rotated-at";
 
     private static final int PASSWORD_BYTES = 24;
@@ -47,7 +47,7 @@ public final class ZnodeSecret {
     /// A password with its history.
     ///
     /// @param since when it became the current one
-    /// @param rotatedAt value of `spec.rotatedAt` for which it was made; empty for none
+    /// @param rotatedAt value of `spec.rotatedAt` for which it was generated; empty for none
     public record Password(String text, Instant since, String rotatedAt) {
         /// Returns a new random password.
         public static Password generate(Instant now, @Nullable String rotatedAt) {
@@ -108,7 +108,7 @@ public final class ZnodeSecret {
     /// Returns the digest of user and password, as ZooKeeper stores it in ACLs.
     ///
     /// @param algorithm value of `DigestAuthenticationProvider.digestAlg`
-    /// @throws NoSuchAlgorithmException if this Java does not know the algorithm
+    /// @throws NoSuchAlgorithmException if this JVM does not support the algorithm
     public static String digest(String user, String password, String algorithm)
             throws NoSuchAlgorithmException {
         byte[] hash =
@@ -121,8 +121,8 @@ public final class ZnodeSecret {
     ///
     /// @param path of the znode
     /// @param password null if the application has none
-    /// @param trusted certificates in PEM of the authorities that clients must trust; null if the
-    ///     operator does not know them
+    /// @param trusted PEM certificates of the CAs that clients must trust; null if the operator
+    ///     does not know them
     public static Secret of(
             EnsembleZnode resource,
             String name,

@@ -27,8 +27,8 @@ import javax.crypto.spec.SecretKeySpec;
 /// The configuration file `zoo.cfg`, in ZooKeeper's syntax. All members of an ensemble in
 /// Kubernetes share one file.
 ///
-/// @param lines keys and values in the order of the file. `SpecRules` refuses values that a
-///   properties file would read differently, such as ones with a backslash
+/// @param lines keys and values in the order of the file. `SpecRules` rejects values that a
+///     properties file would read differently, such as ones with a backslash
 public record ZooCfg(Map<String, String> lines) {
     private static final List<String> NOT_HASHED_PREFIXES = List.of("server.", "group.", "weight.");
     private static final List<String> NOT_HASHED = List.of("bootstrap", "ensembleId", "version");
@@ -105,7 +105,6 @@ public record ZooCfg(Map<String, String> lines) {
                         "/run/ensemble/token",
                         "/etc/ensemble/" + MemberConfigMap.OPERATOR_KEYS);
 
-        /// Returns a copy with another `dataDir`.
         HostSettings withDataDir(String folder) {
             return new HostSettings(
                     folder, adminAddress, adminPort, metricsPort, tokenFile, keysFile);
@@ -135,8 +134,8 @@ public record ZooCfg(Map<String, String> lines) {
         lines.put("admin.tokenFile", place.tokenFile());
         if (place.keysFile() != null) {
             lines.put("admin.operatorKeys", place.keysFile());
-            // A single voter opens its peer port, too. Otherwise it had to restart before a second
-            // member could join.
+            // A single voter opens its peer port, too. Otherwise it would have to restart before a
+            // second member could join.
             lines.put("standaloneEnabled", "false");
         }
         lines.put("metricsProvider.httpPort", Integer.toString(place.metricsPort()));
@@ -186,14 +185,14 @@ public record ZooCfg(Map<String, String> lines) {
         return text.toString();
     }
 
-    /// Returns the hash that a member reports once this file is in force. Secrets are left out,
+    /// Returns the hash that a member reports once it has loaded this file. Secrets are left out,
     /// because they could be guessed from the hash.
     public String hash() {
         return hash(key -> isHashed(key) && !LiveKeys.isSecret(key));
     }
 
-    /// Hashes by which members report that this file is in force. Servers of the first release
-    /// include secrets in their hash, and run beside newer ones during an upgrade.
+    /// Hashes by which members report that they have loaded this file. Servers of the first release
+    /// include secrets in their hash, and run alongside newer ones during an upgrade.
     public record MemberHashes(String current, String withSecrets) {
         /// Returns the hash that a current server would report instead of the given one.
         public @Nullable String toCurrent(@Nullable String reported) {
@@ -201,7 +200,6 @@ public record ZooCfg(Map<String, String> lines) {
         }
     }
 
-    /// Returns the hashes for this file.
     public MemberHashes memberHashes() {
         return new MemberHashes(hash(), hash(ZooCfg::isHashed));
     }
@@ -211,8 +209,8 @@ public record ZooCfg(Map<String, String> lines) {
         return hash(ZooCfg::needsRestart);
     }
 
-    /// Returns the hash of the settings that take effect only after a restart, which anybody who
-    /// sees the pods may know.
+    /// Returns the hash of the settings that take effect only after a restart, in a form that is
+    /// safe to show to anyone who can read the pods.
     ///
     /// @param key mixed into the value of each secret, so that nobody without the key can guess a
     ///     secret from the hash

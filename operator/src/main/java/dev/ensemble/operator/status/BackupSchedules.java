@@ -21,8 +21,7 @@ public record BackupSchedules(List<Schedule> schedules) {
     /// The time in a backup is taken from a member's clock, which may be this much behind.
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
-    /// Scheduled times that are longer ago do not count as missing: the search goes minute by
-    /// minute.
+    /// Older scheduled times do not count as missing, because the search proceeds minute by minute.
     private static final Duration LOOK_BACK = Duration.ofDays(40);
 
     public BackupSchedules {

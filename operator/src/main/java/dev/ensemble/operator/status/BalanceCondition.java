@@ -27,7 +27,8 @@ final class BalanceCondition {
         }
         List<Facts.Member> old = RebalancePlan.unsupported(facts, rebalance);
         String awaited = RebalancePlan.awaited(facts);
-        // A member that is still loading its data reports as little as an earlier release.
+        // A member that is still loading its data omits this report, just as an earlier release
+        // does.
         if (awaited == null && !old.isEmpty()) {
             return ConditionState.falseBecause(
                     ConditionReason.RebalanceUnsupported,

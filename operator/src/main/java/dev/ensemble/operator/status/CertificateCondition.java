@@ -21,8 +21,7 @@ final class CertificateCondition {
 
     private CertificateCondition() {}
 
-    /// @param rotation what the replacement of the certificate authority waits for; null if none is
-    ///   under way
+    /// @param rotation what the CA rotation is waiting for; null if none is in progress
     static ConditionState of(Facts facts, @Nullable String rotation, Instant now) {
         Facts.TlsProgress tls = facts.tls();
         if (tls.equals(Facts.TlsProgress.OFF)) {

@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.time.Instant;
 
 /// Rounds metrics for the status and limits how often they change: two significant digits, at most
-/// once a minute, and only when a value has changed by a tenth. Otherwise a busy ensemble would
-/// write to the API server all the time.
+/// once a minute, and only when a value has changed by 10%. Otherwise a busy ensemble would write
+/// to the API server constantly.
 public final class CoarseMetrics {
     private static final Duration MIN_INTERVAL = Duration.ofMinutes(1);
     private static final double MIN_CHANGE = 0.1;
 
-    /// Smallest change of the 99th percentile that counts: from 1 ms to 2 ms is more than a tenth,
-    /// but noise.
+    /// Smallest change of the 99th percentile that counts. From 1 ms to 2 ms is more than 10%, but
+    /// only noise.
     private static final long MIN_P99_CHANGE_MILLIS = 5;
 
     private CoarseMetrics() {}

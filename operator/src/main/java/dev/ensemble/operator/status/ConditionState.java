@@ -5,21 +5,18 @@ import dev.ensemble.operator.plan.ConditionReason;
 /// State of a condition without its type and transition time.
 ///
 /// @param status `True`, `False` or `Unknown`
-/// @param message text for people
+/// @param message human-readable text
 record ConditionState(String status, ConditionReason reason, String message) {
     static final String TRUE = "True";
 
-    /// Returns a condition with status `True`.
     static ConditionState trueBecause(ConditionReason reason, String message) {
         return new ConditionState(TRUE, reason, message);
     }
 
-    /// Returns a condition with status `False`.
     static ConditionState falseBecause(ConditionReason reason, String message) {
         return new ConditionState("False", reason, message);
     }
 
-    /// Returns a condition with status `Unknown`.
     static ConditionState unknownBecause(ConditionReason reason, String message) {
         return new ConditionState("Unknown", reason, message);
     }

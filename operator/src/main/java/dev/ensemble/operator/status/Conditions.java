@@ -178,8 +178,8 @@ final class Conditions {
                     ConditionReason.MemberNotReady, "Waiting for " + voterProblems());
         }
         // While the operator is paused or the spec is invalid, the members are not compared with
-        // the spec. Ready then only says whether the running members are healthy; SpecValid and
-        // Paused tell the rest.
+        // the spec. Ready then only reports whether the running members are healthy; SpecValid and
+        // Paused report the rest.
         boolean compared = !inputs.paused() && inputs.obstacles().specProblems().isEmpty();
         ConditionState upToDate = upToDate();
         if (compared && !upToDate.isTrue()) {
@@ -543,8 +543,8 @@ final class Conditions {
                 : ConditionState.falseBecause(ConditionReason.NotPaused, "spec.paused is not set.");
     }
 
-    /// A majority of the members answers and has no data, although the ensemble has formed before.
-    /// Nothing that the operator may do on its own brings the data back.
+    /// Recovery is required if a majority of the members respond and have no data, although the
+    /// ensemble has formed before. Nothing that the operator may do on its own restores the data.
     private ConditionState recoveryRequired() {
         String damage = lastingDamage();
         if (damage != null) {

@@ -10,7 +10,7 @@ import java.util.Objects;
 
 /// Computes the condition `MemoryHealthy`: how much of its memory limit the tree uses.
 final class MemoryCondition {
-    /// Members log a warning from the same share on.
+    /// Members log a warning at the same threshold.
     private static final int WARNING_PERCENT = 80;
 
     /// The percentage is rounded down to a multiple of this, so that the status rarely changes.

@@ -1,6 +1,6 @@
 package dev.ensemble.operator.status;
 
-/// The values of `status.phase` of an `Ensemble`: a summary for people.
+/// The values of `status.phase` of an `Ensemble`: a human-readable summary.
 enum Phase {
     Pending,
     Forming,

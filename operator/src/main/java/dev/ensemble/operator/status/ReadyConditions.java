@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// The conditions `Ready` and `Stalled` of all resources except `Ensemble`. `kubectl wait`, Argo CD
 /// and Flux depend on them.
 ///
-/// @param reason one word for programs
+/// @param reason one machine-readable word
 public record ReadyConditions(
         Readiness readiness, @Nullable String reason, @Nullable String message) {
     /// Returns the two conditions. Each keeps its transition time while its status stays the same.

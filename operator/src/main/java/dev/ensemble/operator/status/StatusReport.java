@@ -28,9 +28,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Writes the status of an `Ensemble` from facts and the decided step. The result equals the
-/// previous status, times included, if nothing has changed that people need to know, so that it is
-/// not written again.
+/// Builds the status of an `Ensemble` from the facts and the decided step. If nothing relevant to
+/// users has changed, the result equals the previous status, including its times, so that it is not
+/// written again.
 public final class StatusReport {
     private static final String TRUE = "True";
     private static final String FALSE = "False";
@@ -40,11 +40,11 @@ public final class StatusReport {
     private final @Nullable EnsembleStatus previous;
     private final String now;
 
-    /// Inputs of the status beside the [Facts].
+    /// Inputs of the status other than the [Facts].
     ///
     /// @param generation generation of the spec
     /// @param superUserSecret name of the Secret with the superuser's password; null if the spec
-    ///   names none
+    ///     names none
     /// @param backupSchedules the schedules that back up this ensemble
     /// @param metrics null if no member reported any
     public record Inputs(
@@ -64,9 +64,8 @@ public final class StatusReport {
     ///
     /// @param specProblems what is wrong with the spec; empty if it is valid
     /// @param diagnosis what stops the ensemble as a whole; null if nothing does
-    /// @param resizeRefusal why Kubernetes refuses to let the volumes grow; null if it does not
-    /// @param rotationWait what the replacement of the certificate authority waits for; null if
-    ///   none is under way
+    /// @param resizeRefusal why Kubernetes rejects the volume expansion; null if it does not
+    /// @param rotationWait what the CA rotation is waiting for; null if none is in progress
     public record Obstacles(
             List<String> specProblems,
             @Nullable Diagnosis diagnosis,
@@ -306,7 +305,7 @@ public final class StatusReport {
                 report == null ? null : roundTripRange(report.roundTripToLeaderMillis()));
     }
 
-    /// Returns a range instead of the exact time, so that the status is not written all the time.
+    /// Returns a range instead of the exact time, so that the status is not written constantly.
     static @Nullable String roundTripRange(@Nullable Double millis) {
         if (millis == null) {
             return null;
@@ -320,7 +319,7 @@ public final class StatusReport {
     }
 
     /// Returns a range instead of the exact lag. The first range is so wide that a busy ensemble
-    /// does not leave it, and its status is not written all the time.
+    /// stays within it, and its status is not written constantly.
     public static String lagRange(long lag) {
         if (lag < 1000) {
             return EnsembleStatus.Member.SMALL_LAG;
@@ -403,7 +402,7 @@ public final class StatusReport {
                 : OperationType.Recover;
     }
 
-    /// Returns a step in words for people.
+    /// Returns a human-readable description of a step.
     static String describe(Step step) {
         return switch (step) {
             case Step.Nothing _ -> "Nothing";

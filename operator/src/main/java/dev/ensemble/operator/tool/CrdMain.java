@@ -80,9 +80,9 @@ public final class CrdMain {
 
     private CrdMain() {}
 
-    /// Writes all definitions.
+    /// Writes all CRDs.
     ///
-    /// @param args target folders: `crds`, and the copy in the operator's chart
+    /// @param args target directories: `crds`, and the copy in the operator's chart
     public static void main(String[] args) throws IOException {
         for (String folder : args) {
             for (var file : FILES.entrySet()) {
@@ -91,7 +91,7 @@ public final class CrdMain {
         }
     }
 
-    /// Returns the definition as YAML.
+    /// Returns the CRD as YAML.
     static String definition(Class<? extends CustomResource<?, ?>> type) throws IOException {
         Path folder = Files.createTempDirectory("crd");
         try {
@@ -276,7 +276,8 @@ public final class CrdMain {
                     "startedAt",
                     "time");
 
-    /// Declares times as such, and conditions as a map by type, so that each writer owns its own.
+    /// Declares times as timestamps, and conditions as a map by type, so that each writer owns its
+    /// own entries.
     private static void describeStatus(JSONSchemaProps status) {
         // Without it, Flux and `helm --wait` count a resource as ready before the operator has seen
         // it.
@@ -302,8 +303,8 @@ public final class CrdMain {
         }
     }
 
-    /// Removes values that the API server drops when it stores a definition. Otherwise the stored
-    /// object always differs from the applied one, and Argo CD applies it again and again.
+    /// Removes values that the API server drops when it stores a CRD. Otherwise the stored object
+    /// always differs from the applied one, and Argo CD keeps reapplying it.
     private static void removeDefaults(CustomResourceColumnDefinition column) {
         if (Integer.valueOf(0).equals(column.getPriority())) {
             column.setPriority(null);

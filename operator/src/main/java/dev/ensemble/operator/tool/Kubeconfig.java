@@ -13,7 +13,7 @@ import java.util.Base64;
 
 /// Reads the kubeconfig as kubectl does.
 public final class Kubeconfig {
-    /// Property by which Java's HTTP client accepts a certificate for another host.
+    /// Property that makes Java's HTTP client accept a certificate for another host.
     static final String ANY_HOST_NAME = "jdk.internal.httpclient.disableHostnameVerification";
 
     private Kubeconfig() {}
@@ -24,7 +24,7 @@ public final class Kubeconfig {
     public static Config load(@Nullable String context) {
         Config config = Config.autoConfigure(context);
         if (config.isTrustCerts()) {
-            // `insecure-skip-tls-verify`: Fabric8 accepts any authority, but Java still checks the
+            // With `insecure-skip-tls-verify` Fabric8 accepts any CA, but Java still checks the
             // host name.
             System.setProperty(ANY_HOST_NAME, "true");
         }

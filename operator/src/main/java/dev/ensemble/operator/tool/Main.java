@@ -15,7 +15,6 @@ import picocli.CommandLine.Spec;
 public final class Main implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    /// Runs the command that the arguments name and exits with its code.
     public static void main(String[] args) {
         var line = new CommandLine(new Main());
         line.getCommandSpec().version("ensemble " + Release.current().version());

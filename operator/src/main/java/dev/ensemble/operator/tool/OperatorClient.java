@@ -20,9 +20,9 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 
 import java.util.List;
 
-/// Client of the operator for the API server. It skips `metadata.managedFields`, which the operator
-/// never reads: in the informers' caches they would take more memory than the rest of all objects.
-/// An update without them leaves them as they are.
+/// The operator's client for the API server. It skips `metadata.managedFields`, which the operator
+/// never reads and which would take more memory in the informers' caches than everything else. An
+/// update without them leaves them unchanged.
 final class OperatorClient {
     @JsonIgnoreProperties("managedFields")
     private interface WithoutManagedFields {}

@@ -119,9 +119,9 @@ public final class OperatorCommand implements Callable<Integer> {
         namespaces.removeIf(String::isBlank);
         var metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         KubernetesClient client = OperatorClient.create();
-        // Fabric8 repeats a refused request ten times over 20 seconds by default. An eviction that
-        // the disruption budget refuses would block the controller that long, and might succeed
-        // when its reason no longer holds. The next reconciliation decides again instead.
+        // By default Fabric8 retries a rejected request ten times over 20 seconds. An eviction that
+        // the disruption budget denies would block the controller that long, and might succeed when
+        // its reason no longer holds. Instead, the next reconciliation decides again.
         client.getConfiguration().setRequestRetryBackoffLimit(REQUEST_RETRIES);
         RequestSigner signer = OperatorKey.load(client, leaseNamespace, Clock.systemUTC());
         var members = new HttpEnsembleClient(MEMBER_TIMEOUT, signer);
@@ -137,7 +137,7 @@ public final class OperatorCommand implements Callable<Integer> {
                     overrider
                             .withKubernetesClient(client)
                             .withMetrics(sdkMetrics(metrics))
-                            // An operator for some namespaces may not read resource definitions.
+                            // An operator that is limited to some namespaces may not read CRDs.
                             .checkingCRDAndValidateLocalModel(false)
                             .withStopOnInformerErrorDuringStartup(false);
                     LeaderElectionConfiguration lease = lease();
@@ -183,7 +183,7 @@ public final class OperatorCommand implements Callable<Integer> {
         return MicrometerMetrics.withoutPerResourceMetrics(registry);
     }
 
-    /// An operator that waits for the Lease has none: it is ready to take over.
+    /// An operator that is waiting for the Lease has no broken watches: it is ready to take over.
     private static Set<String> brokenWatches(Operator operator) {
         var info = operator.getRuntimeInfo();
         if (!info.isStarted()) {
@@ -196,7 +196,7 @@ public final class OperatorCommand implements Callable<Integer> {
     }
 
     /// Lets running reconciliations finish and starts no new ones. With leader election the SDK
-    /// installs no shutdown hook, and `Operator.stop` would deadlock in one: it gives up the Lease,
+    /// installs no shutdown hook, and `Operator.stop` would deadlock in one: it releases the Lease,
     /// which calls `System.exit`.
     static void finishReconciliations(Operator operator) {
         for (Object each : operator.getRegisteredControllers()) {

@@ -17,10 +17,9 @@ import java.util.Base64;
 
 /// Key with which the operator signs its requests to members. It is stored in a Secret in the
 /// operator's namespace, so that members accept the operator after a restart. Without the
-/// permission to use that Secret each start creates a new key, and members refuse requests for
-/// about a minute until they know it.
+/// permission to use that Secret each start creates a new key, and members reject requests for
+/// about a minute until they have loaded it.
 public final class OperatorKey {
-    /// Name of the Secret.
     public static final String SECRET = "ensemble-operator-key";
 
     private static final String PRIVATE = "private";
@@ -29,7 +28,7 @@ public final class OperatorKey {
 
     private OperatorKey() {}
 
-    /// Returns tokens with the stored key, or with a new one.
+    /// Returns a signer with the stored key, or with a new one.
     ///
     /// @param namespace namespace of the operator; empty outside of a cluster
     static RequestSigner load(KubernetesClient client, String namespace, Clock clock) {
@@ -48,7 +47,7 @@ public final class OperatorKey {
         }
     }
 
-    /// Returns tokens with the key that an operator has stored; null if there is no Secret.
+    /// Returns a signer with the key that an operator has stored; null if there is no Secret.
     ///
     /// @param namespace namespace of the operator
     public static @Nullable RequestSigner readExisting(

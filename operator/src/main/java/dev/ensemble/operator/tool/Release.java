@@ -11,7 +11,6 @@ import java.util.Properties;
 public record Release(String version) {
     private static final String FILE = "/dev/ensemble/operator/build.properties";
 
-    /// Returns the release of this program.
     public static Release current() {
         try (InputStream in = Release.class.getResourceAsStream(FILE)) {
             if (in == null) {

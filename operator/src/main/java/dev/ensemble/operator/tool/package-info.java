@@ -1,4 +1,4 @@
-/// The program of the operator's image, and the generator of the resource definitions.
+/// The program of the operator's image, and the CRD generator.
 ///
 /// May import all other packages. Start at [Main].
 @NullMarked

@@ -49,7 +49,7 @@ final class CertificateRotationTest {
         /// Reconciles until nothing is left to do, or until the operator crashes after this many
         /// writes.
         ///
-        /// @return what the replacement of the authority waits for; null if it waits for nothing
+        /// @return what the CA rotation is waiting for; null if nothing
         @Nullable String reconcile(int writes) {
             for (int i = 0; i < writes; i++) {
                 CertificateRotation.Decision next =
@@ -234,7 +234,7 @@ final class CertificateRotationTest {
         assertNotEquals(first.subject(), SimulatedMembers.shown(1, simulation.members).issuer());
         assertEquals(2, simulation.trusted().size());
         simulation.load(1);
-        simulation.loaded.remove(2); // It does not answer.
+        simulation.loaded.remove(2); // It does not respond.
         simulation.load(3);
         simulation.reconcile(9);
         assertEquals(2, simulation.trusted().size());
@@ -287,7 +287,7 @@ final class CertificateRotationTest {
 
     /// Members load their files at any time, the operator crashes after any write, and Secrets are
     /// lost one at a time. At any moment all members accept each other's certificates, and in the
-    /// end they trust exactly one authority.
+    /// end they trust exactly one CA.
     @Test
     void membersAlwaysTrustEachOther() {
         for (int seed = 0; seed < TestEffort.times(10); seed++) {

@@ -42,7 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Error codes of the API server: some are answers for the caller, all others are thrown, and the
+/// Error codes of the API server: some are returned to the caller; all others are thrown, and the
 /// framework retries.
 @EnableKubernetesMockClient(
         https = false,
@@ -61,7 +61,7 @@ final class KubeWriterTest {
     private KubernetesClient client;
 
     private KubeWriter cluster() {
-        // No retries, since the mock server has one answer for each request.
+        // No retries, since the mock server has one response for each request.
         client.getConfiguration().setRequestRetryBackoffLimit(0);
         return new KubeWriter(client);
     }
@@ -154,7 +154,7 @@ final class KubeWriterTest {
                 "conditions", List.of(Map.of("type", "Ready", "status", is, "message", message)));
     }
 
-    /// Returns the certificate at the next read, with the hash that the operator wrote into it.
+    /// Makes the next read return the certificate, with the hash that the operator wrote into it.
     private void expectCertificate(GenericKubernetesResource there) {
         there.getMetadata()
                 .setAnnotations(Map.of(Labels.REVISION, ServerSideApply.hash(certificate())));
@@ -388,7 +388,7 @@ final class KubeWriterTest {
         assertTrue(requests().stream().noneMatch(each -> each.startsWith("DELETE")));
     }
 
-    /// No decision rests on events.
+    /// No decision depends on events.
     @ParameterizedTest
     @ValueSource(ints = {403, 409, 500})
     void failedEventWriteIsIgnored(int code) {

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Drift is judged by the API server's own answer. `OrdinarySpecsIT` repeats this on a real one.
+/// Drift is determined from the API server's own response. `OrdinarySpecsIT` repeats this on a real
+/// one.
 final class ServerSideApplyTest {
     private final KubernetesMockServer server = ApplyingDispatcher.startServer();
     private final KubernetesClient client = server.createClient(new SharedSerialization());

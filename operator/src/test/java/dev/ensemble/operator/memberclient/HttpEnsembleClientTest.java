@@ -118,7 +118,7 @@ final class HttpEnsembleClientTest {
         assertInstanceOf(StatusAnswer.Known.class, answers.get(2));
     }
 
-    /// The socket accepts connections and never answers.
+    /// The socket accepts connections and never responds.
     @Test
     void aMemberThatHangsIsUnknown() throws IOException {
         try (var impatient = new HttpEnsembleClient(Duration.ofMillis(100));
@@ -129,7 +129,7 @@ final class HttpEnsembleClientTest {
         }
     }
 
-    /// All other requests go the same way as one of these two.
+    /// All other requests take the same code path as one of these two.
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void aMemberThatStallsInTheBodyIsDisconnected() throws Exception {

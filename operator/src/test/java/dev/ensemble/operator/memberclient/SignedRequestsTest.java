@@ -45,7 +45,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Tests requests that change an ensemble, against a server that behaves as `docs/http-api.md`
-/// says.
+/// describes.
 final class SignedRequestsTest {
     private static final Audience AUDIENCE = new Audience("id", "orders-peers.shop.svc");
 

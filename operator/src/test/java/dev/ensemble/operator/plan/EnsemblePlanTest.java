@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 import java.util.Map;
 
-/// The priorities between certificates, objects, the first data and the members.
+/// The priorities between certificates, objects, the initial data and the members.
 final class EnsemblePlanTest {
     private static final Change CONFIG = new Change.Apply(new ConfigMap(), null);
     private static final Change VOTERS = new Change.Apply(new StatefulSet(), null);

@@ -124,7 +124,7 @@ public final class FactsBuilder {
         return this;
     }
 
-    /// Lets the spec ask for another number of observers.
+    /// Sets the number of observers that the spec asks for.
     public FactsBuilder goalObservers(int number) {
         observersWanted = number;
         return this;
@@ -213,7 +213,7 @@ public final class FactsBuilder {
                                 false)));
     }
 
-    /// Lets the spec ask for another number of voters.
+    /// Sets the number of voters that the spec asks for.
     FactsBuilder goalReplicas(int replicas) {
         wanted = replicas;
         return this;
@@ -498,7 +498,7 @@ public final class FactsBuilder {
         return this;
     }
 
-    /// Lets two followers warn that they cannot reach each other.
+    /// Makes two followers warn that they cannot reach each other.
     FactsBuilder partitioned(int lower, int higher) {
         var warnings = List.of("member " + lower + " cannot reach member " + higher);
         var report = new MemberReport("follower", true, "1", "hash", "0x1", warnings);
@@ -547,13 +547,14 @@ public final class FactsBuilder {
                 m.volumes());
     }
 
-    /// Lets the ensemble recover with the data of this member, which has not been told so yet.
+    /// Makes the ensemble recover with the data of this member, which does not have the decision
+    /// yet.
     FactsBuilder survivor(int myid) {
         survivor = myid;
         return this;
     }
 
-    /// Sets the present TLS stage and the one that the spec asks for.
+    /// Sets the current TLS stage and the one that the spec asks for.
     public FactsBuilder tls(String is, String target) {
         tls =
                 new Facts.TlsProgress(
@@ -562,7 +563,7 @@ public final class FactsBuilder {
         return this;
     }
 
-    /// Lets a member use a certificate for other members that expires at this time.
+    /// Gives a member a peer certificate that expires at this time.
     public FactsBuilder withPeerCertificate(
             int myid, String fingerprint, String notAfter, @Nullable String refused) {
         Member m = Objects.requireNonNull(members.get(myid));
@@ -597,18 +598,17 @@ public final class FactsBuilder {
         return this;
     }
 
-    /// Lets a member run with another configuration than the spec asks for.
+    /// Makes a member run with a configuration that differs from the spec.
     public FactsBuilder withConfigHash(
             int myid, String hash, Facts.@Nullable ConfigFileState file) {
         return report(myid, hash, file, null, null, null);
     }
 
-    /// Lets a member report on the superuser.
     public FactsBuilder withSuperUser(int myid, Facts.SuperUserState superUser) {
         return report(myid, "hash", null, superUser, null, null);
     }
 
-    /// Lets a member report how much memory the tree uses.
+    /// Makes a member report how much memory the tree uses.
     public FactsBuilder withTree(int myid, int percent, boolean full) {
         return report(myid, "hash", null, null, new Facts.TreeUsage(percent, full, false, 0), null);
     }
@@ -621,12 +621,12 @@ public final class FactsBuilder {
         return report(myid, "hash", null, null, new Facts.TreeUsage(percent, false, true, 0), null);
     }
 
-    /// Lets a member report that damaged logs block the election.
+    /// Makes a member report that damaged logs block the election.
     public FactsBuilder withLastingDamage(int myid, String obstacle) {
         return report(myid, "hash", null, null, null, obstacle);
     }
 
-    /// Lets a member report a damaged file that it has not repaired.
+    /// Makes a member report a corrupt file that it has not repaired.
     public FactsBuilder withUnrepaired(int myid, String file) {
         return report(myid, "hash", null, null, null, null, file);
     }
@@ -665,7 +665,7 @@ public final class FactsBuilder {
         return this;
     }
 
-    /// Lets a member not answer the operator.
+    /// Makes a member unreachable for the operator.
     public FactsBuilder unreachable(int myid) {
         members.computeIfPresent(
                 myid,

@@ -564,7 +564,7 @@ final class PlanTest {
                         "wait 2 observers"));
     }
 
-    /// Claims that have grown to 2 GB already, with this size in the StatefulSet.
+    /// PVCs that have already grown to 2 GB, with this size in the StatefulSet.
     private static FactsBuilder grownClaims(long template) {
         FactsBuilder facts = FactsBuilder.of(3).volumes(2 * FactsBuilder.GB, template);
         for (int myid = 1; myid <= 3; myid++) {

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.stream.Stream;
 
-/// Decisions on the replacement of volumes. Unless a row says otherwise, member 1 (pod e-0) leads.
+/// Decisions on the replacement of volumes. Unless a row specifies otherwise, member 1 (pod e-0)
+/// leads.
 final class ReplacementPlanTest {
     private static FactsBuilder otherClass(int voters) {
         return FactsBuilder.of(voters).replaceWith(GB, "fast");

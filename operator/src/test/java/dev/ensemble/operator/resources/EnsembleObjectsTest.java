@@ -177,7 +177,7 @@ final class EnsembleObjectsTest {
                                 + " | subPathExpr: \"orders-obs-$(POD_INDEX)\"",
                         component, // in the constraint on zones
                         component, // in the constraint on nodes
-                        component), // of the volume claims
+                        component), // of the PVCs
                 differ);
         assertEquals(
                 desired.voterSet().getSpec().getServiceName(),
@@ -534,7 +534,7 @@ final class EnsembleObjectsTest {
                         spec.jvm(), ContainerResources.of(spec, template), template));
     }
 
-    /// Each amount that the spec leaves out gets its own default.
+    /// Each amount that the spec omits gets its own default.
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             delimiter = '|',

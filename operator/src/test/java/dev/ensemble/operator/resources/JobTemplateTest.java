@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.List;
 import java.util.Map;
 
-/// What the pods of Jobs take over from `spec.podTemplate`.
+/// What the pods of Jobs inherit from `spec.podTemplate`.
 final class JobTemplateTest {
     private static final RenderContext CONTEXT =
             Specs.context(

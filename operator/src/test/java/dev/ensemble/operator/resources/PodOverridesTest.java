@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 
-/// Changes of a user to the pods of members and Jobs.
+/// A user's changes to the pods of members and Jobs.
 final class PodOverridesTest {
     private static final PodDefaults DEFAULTS =
             new PodDefaults(PodDefaults.NEWEST_TEMPLATE, "server", "1", "IfNotPresent");
@@ -162,7 +162,7 @@ final class PodOverridesTest {
         assertEquals(1, pod.getContainers().size());
     }
 
-    /// A ServiceAccount of the user may have annotations for a cloud's identities.
+    /// A user's ServiceAccount may have annotations for cloud identities.
     @Test
     void ownServiceAccountReplacesTheOperators()
             throws JsonProcessingException, InvalidSpecException {
@@ -175,7 +175,7 @@ final class PodOverridesTest {
                 objects.voterSet().getSpec().getTemplate().getSpec().getServiceAccountName());
     }
 
-    /// OpenShift refuses pods with ids outside of the namespace's range.
+    /// OpenShift rejects pods with ids outside the namespace's range.
     @Test
     void clusterThatAssignsUserIdsGetsPodsWithoutThem()
             throws JsonProcessingException, InvalidSpecException {

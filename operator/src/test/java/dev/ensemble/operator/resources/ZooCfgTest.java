@@ -66,7 +66,7 @@ final class ZooCfgTest {
                 "81182c0fcf3ceafb5c7d362a88e2b0a52ccd2ddff36f43c2c5ba12c51bb74b46", file.hash());
     }
 
-    /// Servers of the first release include secrets in their hash. They run beside newer servers
+    /// Servers of the first release include secrets in their hash. They run alongside newer servers
     /// during an upgrade.
     @Test
     void theHashExcludesSecretsAndOlderServersAreRecognised() {
@@ -125,7 +125,7 @@ final class ZooCfgTest {
                 file(Map.of("skipACL", "yes"), Bootstrap.UNANIMOUS).restartHash());
     }
 
-    /// Everybody who may read pods sees the hash, and could compare it with those of likely values.
+    /// Anyone who may read pods sees the hash, and could compare it with those of likely values.
     @Test
     void secretsCannotBeGuessedFromTheRestartHash() {
         ZooCfg plain = file(Map.of(), Bootstrap.UNANIMOUS);

@@ -218,7 +218,7 @@ final class StatusReportTest {
         assertEquals(phase, status.phase());
     }
 
-    /// A status without news equals the previous one, so it is not written.
+    /// An unchanged status equals the previous one, so it is not written.
     @Test
     void theStatusDoesNotChangeWithoutNews() {
         EnsembleStatus before = report(FactsBuilder.of(3), null, T0);

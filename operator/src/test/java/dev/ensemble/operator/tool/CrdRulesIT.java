@@ -32,16 +32,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// Checks every CEL rule on the API server that `KUBECONFIG` names: an invalid spec is refused with
-/// the message of the rule, a valid one is accepted. The test creates one namespace and tries
-/// resources by dry run, except for rules about changes. It removes definitions that were not
-/// installed before: Helm would refuse to install a chart over them.
+/// Checks every CEL rule on the API server that `KUBECONFIG` names: an invalid spec is rejected
+/// with the rule's message, a valid one is accepted. The test creates one namespace and submits
+/// resources as dry runs, except for transition rules. It removes CRDs that were not installed
+/// before, because Helm would not install a chart over them.
 final class CrdRulesIT {
     private static final String NAMESPACE = "ensemble-rules-it";
 
     private static @Nullable KubernetesClient client;
 
-    /// Definitions that this test has installed.
+    /// CRDs that this test has installed.
     private static final List<CustomResourceDefinition> ADDED_DEFINITIONS = new ArrayList<>();
 
     @BeforeAll
@@ -86,8 +86,8 @@ final class CrdRulesIT {
                                                                 && each.getStatus().equals("True")),
                         30,
                         TimeUnit.SECONDS);
-        // The API server opens a definition's storage at the first request. If that request is the
-        // deletion itself, it fails and is repeated after growing pauses.
+        // The API server opens a CRD's storage at the first request. If that request is the
+        // deletion itself, it fails and is retried with a growing backoff.
         made.genericKubernetesResources(CustomResourceDefinitionContext.fromCrd(definition))
                 .inAnyNamespace()
                 .list();

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/// The checked-in resource definitions match the classes in `api`.
+/// The checked-in CRDs match the classes in `api`.
 final class CrdTest {
     private static final Path CHECKED_IN = Path.of("..", "crds", "ensembles.ensemble.dev-v1.yaml");
 
@@ -44,7 +44,7 @@ final class CrdTest {
                 "crds/ is out of date; write it anew with CrdMain (CONTRIBUTING.md)");
     }
 
-    /// Helm reads only files in the chart's own folder, so the chart needs a copy.
+    /// Helm reads only files in the chart's own directory, so the chart needs a copy.
     @ParameterizedTest
     @MethodSource("files")
     void chartHasTheSameDefinition(String file) throws IOException {
@@ -53,7 +53,7 @@ final class CrdTest {
                 Files.readString(Path.of("..", "charts/ensemble-operator/crds-source", file)));
     }
 
-    /// Argo CD would apply such a definition again and again.
+    /// Argo CD would keep reapplying such a CRD.
     @ParameterizedTest
     @MethodSource("files")
     void definitionHasNoFieldsThatTheApiServerDrops(String file) throws IOException {

@@ -1,10 +1,10 @@
 package dev.ensemble.operator.api;
 
-/// Rules for the spec of an [Ensemble] that the API server evaluates, in CEL. [SpecRules] has those
-/// that must also hold where no API server checks a spec: both must agree.
+/// CEL rules that the API server evaluates for the spec of an [Ensemble]. [SpecRules] repeats those
+/// that must also hold where no API server validates a spec; the two must agree.
 ///
-/// The API server evaluates the rules for the whole spec on its default too, which is still an
-/// empty object then. So each of them must accept missing fields.
+/// The API server also evaluates the spec-level rules on the spec's default, which is still an
+/// empty object at that point. So each of them must accept missing fields.
 final class CelRules {
     static final String ONE_IMAGE =
             "!has(self.version) || !has(self.image) ||"
@@ -108,7 +108,7 @@ final class CelRules {
                     + " LoadBalancer: Kubernetes ignores it for other types";
 
     /// Kubernetes also accepts one family with a dual-stack policy. It then adds the other family
-    /// to the Service itself, and refuses each later apply that names one only.
+    /// to the Service itself, and rejects every later apply that names only one.
     static final String IP_FAMILIES =
             "!has(self.ipFamilies) || size(self.ipFamilies) == 0 || (has(self.ipFamilyPolicy) &&"
                     + " self.ipFamilyPolicy != 'SingleStack' ? size(self.ipFamilies) == 2 &&"
@@ -124,7 +124,7 @@ final class CelRules {
     private static final String BOTH_HAVE_SNAPSHOTS =
             "!has(self.snapshots) || !has(oldSelf.snapshots) || ";
 
-    /// Without optional fields (`self.?log`): the API server cannot estimate their cost.
+    /// Avoids optional fields (`self.?log`), because the API server cannot estimate their cost.
     static final String CLASS_STAYS =
             REPLACES
                     + "((!has(self.log) || !has(oldSelf.log) || (has(self.log.storageClassName) ?"

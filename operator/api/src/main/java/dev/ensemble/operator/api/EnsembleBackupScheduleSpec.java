@@ -55,7 +55,7 @@ public record EnsembleBackupScheduleSpec(
                 @Nullable String tz,
         @JsonPropertyDescription("The Ensemble, in the same namespace.")
                 @Nullable LocalEnsembleRef ensembleRef) {
-    @SuppressWarnings("NullAway") // Jackson passes null for what the file leaves out.
+    @SuppressWarnings("NullAway") // Jackson passes null for omitted fields.
     public EnsembleBackupScheduleSpec {
         ensemble = LocalEnsembleRef.name(ensemble, ensembleRef);
         suspend = suspend == null ? Boolean.FALSE : suspend;
@@ -85,13 +85,13 @@ public record EnsembleBackupScheduleSpec(
         this(ensemble, schedule, timeZone, suspend, destination, retention, cron, tz, null);
     }
 
-    /// Returns the cron expression, by either name.
+    /// Returns the cron expression, from either of its two fields.
     public String cronExpression() {
         return first(schedule, cron, "");
     }
 
-    /// Returns the time zone of the expression, by either name. Definitions once had a default for
-    /// `tz`, so stored objects may have both names, and the user has set `timeZone`.
+    /// Returns the time zone of the expression, from either of its two fields. Older CRDs default
+    /// `tz`, so a stored object may have both; `timeZone` is then the one that the user set.
     public String zone() {
         return first(timeZone, tz, "UTC");
     }

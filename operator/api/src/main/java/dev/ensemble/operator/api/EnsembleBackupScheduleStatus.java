@@ -61,7 +61,7 @@ public record EnsembleBackupScheduleStatus(
     /// Returns a copy with these conditions.
     ///
     /// @param about name of the Ensemble
-    /// @param times the cron expression in force and its time zone
+    /// @param times the effective cron expression and its time zone
     /// @param generation generation of the spec that the status describes
     public EnsembleBackupScheduleStatus withConditions(
             String about, String times, @Nullable Long generation, List<StatusCondition> others) {

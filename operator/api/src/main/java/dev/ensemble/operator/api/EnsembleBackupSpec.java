@@ -38,7 +38,7 @@ public record EnsembleBackupSpec(
                 @Nullable Retention retention,
         @JsonPropertyDescription("The Ensemble, in the same namespace.")
                 @Nullable LocalEnsembleRef ensembleRef) {
-    @SuppressWarnings("NullAway") // Jackson passes null for what the file leaves out.
+    @SuppressWarnings("NullAway") // Jackson passes null for omitted fields.
     public EnsembleBackupSpec {
         ensemble = LocalEnsembleRef.name(ensemble, ensembleRef);
     }
@@ -49,8 +49,8 @@ public record EnsembleBackupSpec(
         this(ensemble, destination, retention, null);
     }
 
-    /// Valid folders in a volume or bucket: names separated by slashes, none of which begins with a
-    /// dot.
+    /// Valid directories in a volume or bucket: names separated by slashes, none of which starts
+    /// with a dot.
     static final String FOLDER = "^([A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*)?$";
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -83,12 +83,13 @@ public record EnsembleBackupSpec(
             @JsonPropertyDescription("PVC in the same namespace.") @Nullable Claim claim,
             @JsonPropertyDescription("Bucket of an S3-compatible object store.")
                     @Nullable S3Bucket s3) {
-        /// Returns the path of a file in this folder, relative to the root of the volume or bucket.
+        /// Returns the path of a file in this directory, relative to the root of the volume or
+        /// bucket.
         public String file(String name) {
             return s3 != null ? s3.file(name) : claim != null ? claim.file(name) : name;
         }
 
-        /// Returns a subfolder of this destination.
+        /// Returns a subdirectory of this destination.
         public Destination within(String folder) {
             return new Destination(
                     claim == null ? null : claim.within(folder),
@@ -117,7 +118,7 @@ public record EnsembleBackupSpec(
             path = path == null ? "" : path;
         }
 
-        /// Returns the path of a file in this folder, relative to the root of the volume.
+        /// Returns the path of a file in this directory, relative to the root of the volume.
         public String file(String name) {
             return path.isEmpty() ? name : path + "/" + name;
         }

@@ -15,8 +15,8 @@ import io.fabric8.kubernetes.model.annotation.Version;
 
 import org.jspecify.annotations.Nullable;
 
-/// The custom resource for the move of a running ZooKeeper ensemble to an [Ensemble] that was
-/// created for it. The `Ensemble` mirrors ZooKeeper until a person approves the plan.
+/// The custom resource for migrating a running ZooKeeper ensemble to an [Ensemble] that was created
+/// for it. The `Ensemble` mirrors ZooKeeper until a user approves the plan.
 @Group("ensemble.dev")
 @Version("v1alpha1")
 @Kind("EnsembleMigration")

@@ -79,7 +79,7 @@ public record EnsembleMigrationSpec(
             servers = servers == null ? null : List.copyOf(servers);
         }
 
-        /// Names servers that do not use SASL among each other.
+        /// Creates a source whose servers do not use quorum SASL.
         public From(
                 @Nullable List<String> servers,
                 @Nullable String statefulSet,
@@ -150,7 +150,7 @@ public record EnsembleMigrationSpec(
         private static final String NAME = "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$";
         private static final String STORE = "^[-._A-Za-z0-9]+[.](crt|pem|jks|p12|pfx)$";
 
-        @SuppressWarnings("NullAway") // Jackson passes null for what the file leaves out.
+        @SuppressWarnings("NullAway") // Jackson passes null for omitted fields.
         public QuorumTls {
             keyStore = keyStore == null ? "tls.crt" : keyStore;
             trustStore = trustStore == null ? "ca.crt" : trustStore;

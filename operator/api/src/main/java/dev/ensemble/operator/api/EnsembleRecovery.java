@@ -15,8 +15,8 @@ import io.fabric8.kubernetes.model.annotation.Version;
 
 import org.jspecify.annotations.Nullable;
 
-/// The custom resource for the recovery of an [Ensemble] that has lost its quorum for good. The
-/// operator makes a plan, a person approves it, and then the operator acts. It is separate from the
+/// The custom resource for the recovery of an [Ensemble] that has permanently lost its quorum. The
+/// operator makes a plan, a user approves it, and then the operator acts. It is separate from the
 /// `Ensemble`, so that no edit of the `Ensemble` can start a recovery by accident.
 @Group("ensemble.dev")
 @Version("v1alpha1")

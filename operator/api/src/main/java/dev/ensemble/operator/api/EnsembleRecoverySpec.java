@@ -49,7 +49,7 @@ public record EnsembleRecoverySpec(
                 EnsembleSpec.@Nullable FromBackup fromBackup,
         @JsonPropertyDescription("The Ensemble, in the same namespace. Cannot be changed.")
                 @Nullable LocalEnsembleRef ensembleRef) {
-    @SuppressWarnings("NullAway") // Jackson passes null for what the file leaves out.
+    @SuppressWarnings("NullAway") // Jackson passes null for omitted fields.
     public EnsembleRecoverySpec {
         ensemble = LocalEnsembleRef.name(ensemble, ensembleRef);
     }

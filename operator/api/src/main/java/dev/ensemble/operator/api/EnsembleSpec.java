@@ -25,7 +25,7 @@ import java.util.Map;
 
 /// Spec of an [Ensemble]. The API server applies the defaults of the annotations. The constructors
 /// apply the same defaults, for specs that no API server has seen: files for `ensemble up`, and
-/// callers that leave a part out.
+/// callers that omit a part.
 @JsonClassDescription("Desired state of the ensemble.")
 @ValidationRule(value = CelRules.ONE_IMAGE, message = CelRules.ONE_IMAGE_MESSAGE)
 @ValidationRule(value = CelRules.ODD_REPLICAS, message = CelRules.ODD_REPLICAS_MESSAGE)
@@ -226,7 +226,7 @@ public record EnsembleSpec(
                 null);
     }
 
-    @SuppressWarnings("NullAway") // Jackson passes null for what the file leaves out.
+    @SuppressWarnings("NullAway") // Jackson passes null for omitted fields.
     public EnsembleSpec {
         replicas = replicas == null ? Integer.valueOf(3) : replicas;
         firstMyid = firstMyid == null ? Integer.valueOf(1) : firstMyid;
@@ -297,7 +297,7 @@ public record EnsembleSpec(
         return new EnsembleSpecBuilder().build();
     }
 
-    /// Returns a copy with another number of voters.
+    /// Returns a copy with a different number of voters.
     public EnsembleSpec withReplicas(int number) {
         return EnsembleSpecBuilder.builder(this).withReplicas(number).build();
     }
@@ -441,8 +441,8 @@ public record EnsembleSpec(
         }
     }
 
-    /// Returns resources of the server's container, from either of the two places in the spec; null
-    /// if neither is set.
+    /// Returns the resources of the server's container, from either of the two places in the spec;
+    /// null if neither is set.
     public @Nullable Map<String, Object> containerResources() {
         return resources != null || podTemplate == null || podTemplate.spec() == null
                 ? resources
@@ -604,7 +604,7 @@ public record EnsembleSpec(
             this(fromBackup, null, null);
         }
 
-        /// Returns whether the data come from an [EnsembleMigration].
+        /// Returns whether the data comes from an [EnsembleMigration].
         public boolean awaitsMigration() {
             return Boolean.TRUE.equals(fromMigration);
         }
@@ -679,7 +679,7 @@ public record EnsembleSpec(
             acceptMissing = acceptMissing == null ? Boolean.FALSE : acceptMissing;
         }
 
-        /// Returns the number of servers whose data are given.
+        /// Returns the number of servers whose data is given.
         public int given() {
             return (claims == null ? 0 : claims.size()) + (folders == null ? 0 : folders.size());
         }
@@ -765,7 +765,7 @@ public record EnsembleSpec(
                     @Size(min = 1, max = 512)
                     @Pattern("^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$")
                     String file) {
-        /// Returns the location of the backup, for people.
+        /// Returns the location of the backup in human-readable form.
         public String text() {
             return s3 == null ? file + " of claim " + claim : file + " of bucket " + s3.bucket();
         }
@@ -944,7 +944,7 @@ public record EnsembleSpec(
         Required
     }
 
-    /// Certificates of clients: not requested, optional or required.
+    /// Whether client certificates are not requested, optional or required.
     public enum ClientCertificate {
         None,
         Want,
@@ -1190,7 +1190,6 @@ public record EnsembleSpec(
         NodePort
     }
 
-    /// Kinds of storage.
     public enum StorageType {
         Persistent,
         /// For tests: a member loses its data with its pod.
@@ -1265,7 +1264,7 @@ public record EnsembleSpec(
         }
     }
 
-    /// Treatment of volumes that are no longer used. The names are those of Kubernetes.
+    /// What happens to volumes that are no longer used. The names are those of Kubernetes.
     public enum Keep {
         Retain,
         Delete
@@ -1315,7 +1314,7 @@ public record EnsembleSpec(
                                     + " none.")
                     @Size(max = 64)
                     @Nullable String approvedRevision) {
-        /// Restarts that are approved by the annotation, if they need an approval.
+        /// Creates settings in which any required approval is given by the annotation.
         @SuppressWarnings("NullAway")
         public Update(
                 @Nullable Strategy strategy,
@@ -1387,17 +1386,17 @@ public record EnsembleSpec(
             duration = duration == null ? "1h" : duration;
         }
 
-        /// A window with today's names of the fields.
+        /// Creates a window with the current field names.
         public MaintenanceWindow(String schedule, String duration, String timeZone) {
             this(schedule, duration, timeZone, null, null);
         }
 
-        /// Returns the cron expression, by either name.
+        /// Returns the cron expression, from either of its two fields.
         public String cronExpression() {
             return EnsembleBackupScheduleSpec.first(schedule, cron, "");
         }
 
-        /// Returns the time zone of the expression, by either name.
+        /// Returns the time zone of the expression, from either of its two fields.
         public String zone() {
             return EnsembleBackupScheduleSpec.first(timeZone, tz, "UTC");
         }
@@ -1414,7 +1413,7 @@ public record EnsembleSpec(
         RestartLast
     }
 
-    /// Restarts with or without the approval of a person.
+    /// Whether restarts need a user's approval.
     public enum Strategy {
         Automatic,
         Manual
@@ -1438,7 +1437,7 @@ public record EnsembleSpec(
                                     + " clients that lose their session on a disconnect, such as"
                                     + " ClickHouse. Default: false.")
                     @Nullable Boolean rebalanceClients) {
-        /// Creates settings that leave the clients where they are.
+        /// Creates settings without client rebalancing.
         public Availability(Spread spread, @Nullable String preferredLeaderZone) {
             this(spread, preferredLeaderZone, null);
         }

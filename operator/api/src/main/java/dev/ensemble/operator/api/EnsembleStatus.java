@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// Status of an [Ensemble]. Metrics are rounded and it contains no zxid, so that a busy ensemble
-/// does not cause a write to the API server all the time.
+/// Status of an [Ensemble]. Metrics are rounded and there is no zxid, so that a busy ensemble does
+/// not cause constant writes to the API server.
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonClassDescription("Observed state of the ensemble, and what the operator is waiting for.")
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -66,7 +66,7 @@ public record EnsembleStatus(
                 @Nullable LastBackup lastBackup,
         @JsonPropertyDescription("Conditions, by type.") @Nullable List<Condition> conditions) {
 
-    /// Returns a copy with other conditions and the phase that fits them.
+    /// Returns a copy with other conditions and the matching phase.
     public EnsembleStatus with(@Nullable String otherPhase, List<Condition> others) {
         return new EnsembleStatus(
                 observedGeneration,

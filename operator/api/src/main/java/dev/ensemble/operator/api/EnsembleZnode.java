@@ -15,8 +15,8 @@ import io.fabric8.kubernetes.model.annotation.Version;
 
 import org.jspecify.annotations.Nullable;
 
-/// The custom resource by which an application gets a znode of its own in an [Ensemble], and a
-/// Secret with everything that it needs to connect.
+/// The custom resource that gives an application its own znode in an [Ensemble], and a Secret with
+/// everything that it needs to connect.
 @Group("ensemble.dev")
 @Version("v1alpha1")
 @Kind("EnsembleZnode")

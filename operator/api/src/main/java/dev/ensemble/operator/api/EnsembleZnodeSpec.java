@@ -128,7 +128,7 @@ public record EnsembleZnodeSpec(
                 null);
     }
 
-    @SuppressWarnings("NullAway") // Jackson passes null for what the file leaves out.
+    @SuppressWarnings("NullAway") // Jackson passes null for omitted fields.
     public EnsembleZnodeSpec {
         reclaimPolicy = reclaimPolicy == null ? ReclaimPolicy.Retain : reclaimPolicy;
         overlap = overlap == null ? "24h" : overlap;
@@ -232,7 +232,7 @@ public record EnsembleZnodeSpec(
         SASL
     }
 
-    /// Treatment of the data of a deleted resource. The names are those of Kubernetes.
+    /// What happens to the data of a deleted resource. The names are those of Kubernetes.
     public enum ReclaimPolicy {
         Retain,
         Delete

@@ -44,7 +44,7 @@ public record Kerberos(
                 @Nullable String krb5Conf) {
     static final String PRINCIPAL = "^[-._A-Za-z0-9]+/([-._A-Za-z0-9]+|[*])@[-._A-Za-z0-9]+$";
 
-    @SuppressWarnings("NullAway") // Jackson passes null for what the file leaves out.
+    @SuppressWarnings("NullAway") // Jackson passes null for omitted fields.
     public Kerberos {
         keytabKey = keytabKey == null ? "keytab" : keytabKey;
     }

@@ -12,34 +12,33 @@ import java.util.Map;
 public final class Labels {
     public static final int CLIENT_PORT = 2181;
 
-    /// Client port for TLS.
     public static final int SECURE_PORT = 2281;
 
     public static final int PEER_PORT = 2888;
 
-    /// Port on which members notice at once that another member was killed. Elections do not use
-    /// it.
+    /// Port through which members notice immediately that another member was killed. Elections do
+    /// not use it.
     public static final int ELECTION_PORT = 3888;
 
     public static final int ADMIN_PORT = 8080;
     public static final int METRICS_PORT = 7000;
 
-    /// Annotation of StatefulSet and pods: hash of the pod template. A pod with another hash must
-    /// restart. The Service for clients outside the cluster has a hash of its own here.
+    /// Annotation of StatefulSet and pods: hash of the pod template. A pod with a different hash
+    /// must restart. The external Service stores its own hash here.
     public static final String REVISION = "ensemble.dev/revision";
 
     /// Annotation of the pods: hash of the settings that take effect only after a restart.
     public static final String CONFIG_HASH = "ensemble.dev/config-hash";
 
-    /// Annotation of volume claims, StatefulSet and ConfigMap: identity of the ensemble that the
-    /// data belongs to.
+    /// Annotation of PVCs, StatefulSet and ConfigMap: identity of the ensemble that the data
+    /// belongs to.
     public static final String ENSEMBLE_ID = "ensemble.dev/ensemble-id";
 
     /// Annotation of PVCs: `NAMESPACE/NAME` of the Ensemble that uses them. A PVC that names
     /// another one is a copy.
     public static final String USED_BY = "ensemble.dev/used-by";
 
-    /// Annotation of volume claims, StatefulSet and ConfigMap: when the ensemble first formed.
+    /// Annotation of PVCs, StatefulSet and ConfigMap: when the ensemble first formed.
     public static final String BOOTSTRAPPED = "ensemble.dev/bootstrapped";
 
     /// Annotation of StatefulSet and ConfigMap: number of members that should exist now. The
@@ -47,18 +46,18 @@ public final class Labels {
     public static final String SIZE = "ensemble.dev/size";
 
     /// Annotation of the ConfigMap: number of observers that should exist now; missing if there are
-    /// none. The observers' StatefulSet has the same number as [#SIZE].
+    /// none. The observers' StatefulSet stores the same number in [#SIZE].
     public static final String OBSERVERS = "ensemble.dev/observers";
 
-    /// Annotation of the `Ensemble`: the revision whose restarts a person has approved.
+    /// Annotation of the `Ensemble`: the revision whose restarts a user has approved.
     public static final String APPROVED = "ensemble.dev/approved";
 
-    /// Annotation of volume claims, StatefulSet and ConfigMap: decision on the latest quorum-loss
-    /// recovery, in the form that members read.
+    /// Annotation of PVCs, StatefulSet and ConfigMap: the latest quorum-loss recovery decision, in
+    /// the form that members read.
     public static final String RECOVERY = "ensemble.dev/recovery";
 
-    /// Annotation of volume claims: id of the recovery that is replacing the members' data by a
-    /// backup. No member may run until the value is empty again.
+    /// Annotation of PVCs: id of the recovery that is replacing the members' data with a backup. No
+    /// member may run until the value is empty again.
     public static final String RESTORING = "ensemble.dev/restoring";
 
     /// Annotation of StatefulSet and ConfigMap with the value `default`: members use TLS among each
@@ -68,24 +67,24 @@ public final class Labels {
     /// Annotation of StatefulSet and ConfigMap: TLS stage of the members, see [TlsStage].
     public static final String TLS = "ensemble.dev/tls";
 
-    /// Annotation of StatefulSet and ConfigMap: values that the operator has filled into the pod
-    /// template where the spec leaves them out.
+    /// Annotation of StatefulSet and ConfigMap: the defaults that the operator has filled into the
+    /// pod template for fields that the spec omits.
     public static final String POD_DEFAULTS = "ensemble.dev/pod-defaults";
 
-    /// Annotations of volume claims that keep Argo CD from deleting them. The claims have the label
-    /// `app.kubernetes.io/instance`, by which Argo CD counts them as objects of an Application of
-    /// that name, although its manifests do not contain them.
+    /// Annotations that keep Argo CD from deleting PVCs. The PVCs have the label
+    /// `app.kubernetes.io/instance`, so Argo CD attributes them to the Application of that name,
+    /// although its manifests do not contain them.
     public static final Map<String, String> KEPT_BY_ARGO_CD =
             Map.of(
                     "argocd.argoproj.io/compare-options", "IgnoreExtraneous",
                     "argocd.argoproj.io/sync-options", "Prune=false,Delete=false");
 
-    /// Annotation that a person sets to `true` on a PVC: its member gets new volumes. The request
-    /// is deleted with the PVC, so it is carried out once.
+    /// Annotation that a user sets to `true` on a PVC to give its member new volumes. The request
+    /// is deleted with the PVC, so it is executed only once.
     public static final String REPLACE = "ensemble.dev/replace";
 
-    /// Annotation of a StatefulSet: when the operator last had its controller try again to create
-    /// pods that were refused.
+    /// Annotation of a StatefulSet: when the operator last made the StatefulSet controller retry
+    /// rejected pods.
     public static final String RETRIED = "ensemble.dev/retried";
 
     /// Finalizer of an `Ensemble` whose PVCs are to be deleted with it.
@@ -97,8 +96,7 @@ public final class Labels {
 
     private Labels() {}
 
-    /// Returns whether a volume claim has the annotations of [#KEPT_BY_ARGO_CD], with these or
-    /// other values.
+    /// Returns whether a PVC has the annotations of [#KEPT_BY_ARGO_CD], with any values.
     public static boolean keptByArgoCd(HasMetadata claim) {
         Map<String, String> annotations = claim.getMetadata().getAnnotations();
         return annotations != null && annotations.keySet().containsAll(KEPT_BY_ARGO_CD.keySet());
@@ -141,8 +139,8 @@ public final class Labels {
         return labels;
     }
 
-    /// Returns the name of the observers' StatefulSet. The names of the observers' pods and claims
-    /// are built from it.
+    /// Returns the name of the observers' StatefulSet. The names of the observers' pods and PVCs
+    /// derive from it.
     public static String observers(String ensemble) {
         return ensemble + "-obs";
     }
@@ -167,7 +165,7 @@ public final class Labels {
         return ensemble + "-config";
     }
 
-    /// Returns the name of the Secret with the operator's certificate authority for an ensemble.
+    /// Returns the name of the Secret with the operator's CA for an ensemble.
     public static String authority(String ensemble) {
         return ensemble + "-authority";
     }
@@ -192,7 +190,7 @@ public final class Labels {
         return ensemble + "-tls-client";
     }
 
-    /// Returns the name of the ConfigMap with the authorities that clients must trust.
+    /// Returns the name of the ConfigMap with the CAs that clients must trust.
     public static String trusted(String ensemble) {
         return ensemble + "-ca";
     }
@@ -202,13 +200,13 @@ public final class Labels {
         return ensemble + "-" + ordinal;
     }
 
-    /// Returns the name of the claim for a member's transaction log.
+    /// Returns the name of the PVC for a member's transaction log.
     public static String claim(String ensemble, int ordinal) {
         return VolumeKind.LOG.claim(ensemble, ordinal);
     }
 
-    /// Returns the ordinal of the member that a volume claim belongs to; -1 if it is not a claim of
-    /// this ensemble.
+    /// Returns the ordinal of the member that a PVC belongs to; -1 if it is not a PVC of this
+    /// ensemble.
     public static int ordinal(String ensemble, String claim) {
         String template = VolumeKind.of(claim).template() + "-";
         return claim.startsWith(template)

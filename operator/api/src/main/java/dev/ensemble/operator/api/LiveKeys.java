@@ -16,11 +16,11 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Valid values of keys in `zoo.cfg`, and which keys members reload while they run. They are read
-/// from `config-keys.txt`, which is made from the server's declarations.
+/// Valid values of keys in `zoo.cfg`, and which keys members reload at runtime. They are read from
+/// `config-keys.txt`, which is generated from the server's declarations.
 ///
-/// A running member refuses a file with an invalid value and keeps its configuration, but a member
-/// that restarts with such a file does not start. Therefore the operator must refuse such a value
+/// A running member rejects a file with an invalid value and keeps its configuration, but a member
+/// that restarts with such a file does not start. Therefore the operator must reject such a value
 /// before it reaches `zoo.cfg`.
 @Internal
 public final class LiveKeys {
@@ -119,14 +119,14 @@ public final class LiveKeys {
         }
     }
 
-    /// Returns whether members reload this key while they run.
+    /// Returns whether members reload this key at runtime.
     ///
     /// @param key with or without the prefix `zookeeper.`
     public static boolean contain(String key) {
         return LIVE.contains(withoutPrefix(key));
     }
 
-    /// Returns the keys that members reload while they run, without the prefix `zookeeper.`.
+    /// Returns the keys that members reload at runtime, without the prefix `zookeeper.`.
     public static Set<String> all() {
         return LIVE;
     }
@@ -136,8 +136,8 @@ public final class LiveKeys {
         return SECRET.matcher(key).matches();
     }
 
-    /// Returns a whole number as servers read it, decimal or hexadecimal with `0x`; empty if the
-    /// text is not one.
+    /// Parses an integer as servers do, decimal or hexadecimal with `0x`; empty if the text is not
+    /// one.
     static OptionalLong whole(String text) {
         // `Long.decode` would read a number with leading zeros as octal; servers read it as
         // decimal.

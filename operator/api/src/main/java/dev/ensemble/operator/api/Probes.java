@@ -28,7 +28,7 @@ public record Probes(
                                 + " timeoutSeconds 5.")
                 @Nullable Timing liveness) {
 
-    /// Fields of a Kubernetes probe. A field that is null keeps the operator's default.
+    /// Fields of a Kubernetes probe. A null field keeps the operator's default.
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("Timing of a probe.")
     @JsonIgnoreProperties(ignoreUnknown = true)

@@ -12,7 +12,7 @@ import io.fabric8.generator.annotation.Size;
 
 import org.jspecify.annotations.Nullable;
 
-/// A bucket of an S3-compatible object store, and the access to it.
+/// A bucket of an S3-compatible object store, and how to access it.
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonClassDescription("Bucket of an S3-compatible object store.")
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -60,17 +60,17 @@ public record S3Bucket(
 
     public static final String SECRET_KEY = "AWS_SECRET_ACCESS_KEY";
 
-    @SuppressWarnings("NullAway") // Jackson passes null for what the file leaves out.
+    @SuppressWarnings("NullAway") // Jackson passes null for omitted fields.
     public S3Bucket {
         region = region == null ? "us-east-1" : region;
     }
 
-    /// Returns the key of a file in this folder.
+    /// Returns the key of a file in this directory.
     public String file(String name) {
         return prefix == null || prefix.isEmpty() ? name : prefix + "/" + name;
     }
 
-    /// Returns a subfolder of this one.
+    /// Returns a subdirectory of this one.
     S3Bucket within(String folder) {
         return new S3Bucket(bucket, file(folder), endpoint, region, pathStyle, secretName);
     }

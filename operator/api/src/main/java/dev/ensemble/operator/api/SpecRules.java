@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Validation of a spec where no API server checks it: for files given to `ensemble up`, and for
-/// objects that were stored under an older CRD. [CelRules] has the same rules for the API server.
+/// Validates a spec where no API server does: files given to `ensemble up`, and objects that were
+/// stored under an older CRD. [CelRules] has the same rules for the API server.
 @Internal
 public final class SpecRules {
     /// Durations: seconds, minutes, hours, or hours with minutes.
@@ -34,7 +34,7 @@ public final class SpecRules {
     /// An error in a spec.
     ///
     /// @param field path of the field, such as `spec.replicas`
-    /// @param says the value and the valid ones
+    /// @param says message with the given value and the valid ones
     public record Problem(String field, String says) {
         @Override
         public String toString() {

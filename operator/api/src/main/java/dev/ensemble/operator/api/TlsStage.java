@@ -9,16 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
-/// A stage of the members on the way from plaintext to TLS or back. The current stage is recorded
-/// on StatefulSet and ConfigMap. The next one begins when every member runs with the current one,
-/// so members of two neighbouring stages must understand each other, and each client must find the
-/// port that it uses.
+/// A stage in the members' transition from plaintext to TLS or back. The current stage is recorded
+/// on StatefulSet and ConfigMap. The next one starts when every member runs with the current one,
+/// so members of two adjacent stages must interoperate, and each client must find the port that it
+/// uses.
 ///
 /// Example: from `Off` to `Required`, connections between members go through `Accept` and `Prefer`;
 /// clients have both ports in between.
 @Internal
 public record TlsStage(Side peers, Side clients) {
-    /// Source of certificates that the operator's own authority issues.
+    /// Source of certificates that the operator's own CA issues.
     public static final String OPERATOR = "operator";
 
     public static final TlsStage OFF = new TlsStage(Side.OFF, Side.OFF);
@@ -31,9 +31,9 @@ public record TlsStage(Side peers, Side clients) {
     public enum Mode {
         /// Only plaintext.
         Off(0),
-        /// Members connect by plaintext and accept both. Clients have one port for each.
+        /// Members connect in plaintext and accept both. Clients have one port for each.
         Accept(1),
-        /// Members connect by TLS and accept both. Not used for clients.
+        /// Members connect over TLS and accept both. Not used for clients.
         Prefer(2),
         /// Only TLS.
         Required(3);
@@ -50,10 +50,10 @@ public record TlsStage(Side peers, Side clients) {
         }
     }
 
-    /// TLS of one kind of connection.
+    /// TLS for one kind of connection.
     ///
     /// @param source origin of keys and certificates: `operator`, or `secret/` with the name of a
-    ///   Secret; empty without TLS
+    ///     Secret; empty without TLS
     public record Side(Mode mode, String source) {
         static final Side OFF = new Side(Mode.Off, "");
 
@@ -83,9 +83,9 @@ public record TlsStage(Side peers, Side clients) {
                     : new Side(!peers && to == Mode.Prefer ? Mode.Accept : to, source);
         }
 
-        /// The next step towards another state. Between members the source of the certificates
-        /// changes only in the mode `Accept`: members then connect by plaintext and check no
-        /// certificate.
+        /// Returns the next step toward another state. Between members, the source of the
+        /// certificates changes only in the mode `Accept`, in which members connect in plaintext
+        /// and verify no certificate.
         private Side next(Side to, boolean peers) {
             if (equals(to)) {
                 return this;
@@ -118,8 +118,8 @@ public record TlsStage(Side peers, Side clients) {
 
     /// Returns the stage that a spec asks for.
     ///
-    /// @param peersByDefault whether members use TLS with certificates of the operator if the spec
-    ///     says nothing about connections between members
+    /// @param peersByDefault whether members use TLS with operator-issued certificates if the spec
+    ///     does not configure connections between members
     public static TlsStage target(String name, EnsembleSpec spec, boolean peersByDefault) {
         EnsembleSpec.Tls tls = spec.tls();
         EnsembleSpec.PeerTls peer = tls == null ? null : tls.peer();
@@ -155,8 +155,8 @@ public record TlsStage(Side peers, Side clients) {
     }
 
     /// Returns the name of the Secret that cert-manager fills for an issuer. Each issuer gets its
-    /// own Secret, because its authority is another one: members must trust it before any member
-    /// uses its certificates.
+    /// own Secret because it has a different CA, which members must trust before any member uses
+    /// its certificates.
     public static String issued(String prefix, EnsembleSpec.IssuerRef issuer) {
         var hash = new CRC32();
         String text = issuer.group() + "/" + issuer.kind() + "/" + issuer.name();
@@ -164,7 +164,7 @@ public record TlsStage(Side peers, Side clients) {
         return "%s-%08x".formatted(prefix, hash.getValue());
     }
 
-    /// Returns the next stage on the way to the given one; this stage if it has been reached.
+    /// Returns the next stage toward the given one; this stage if it has been reached.
     public TlsStage next(TlsStage to) {
         return new TlsStage(peers.next(to.peers, true), clients.next(to.clients, false));
     }
@@ -174,7 +174,7 @@ public record TlsStage(Side peers, Side clients) {
         return "peers=" + peers.text() + " clients=" + clients.text();
     }
 
-    /// Returns the stage in words for people.
+    /// Returns the stage in human-readable form.
     public String says() {
         return "members %s, clients %s"
                 .formatted(
@@ -206,10 +206,10 @@ public record TlsStage(Side peers, Side clients) {
         }
     }
 
-    /// Returns the stage of an ensemble from an operator release that did not record it.
+    /// Infers the stage of an ensemble from an operator release that did not record it.
     ///
     /// @param file its `zoo.cfg`
-    /// @param secrets names of the Secrets in its pods, by the name of the volume
+    /// @param secrets names of the Secrets in its pods, by volume name
     public static TlsStage found(String file, Map<String, String> secrets) {
         boolean speaks = file.contains("\nsslQuorum=true\n");
         boolean both = file.contains("\nportUnification=true\n");

@@ -1,6 +1,6 @@
 package dev.ensemble.operator.api;
 
-/// The volumes of a member. Each has its own claim.
+/// The volumes of a member. Each has its own PVC.
 @Internal
 public enum VolumeKind {
     /// Identity, epochs and transaction log, which are always on one volume; also the snapshots, if
@@ -24,7 +24,7 @@ public enum VolumeKind {
         return field;
     }
 
-    /// Returns the name of the claim template, which is also the name of the volume in the pod.
+    /// Returns the name of the PVC template, which is also the name of the volume in the pod.
     public String template() {
         return template;
     }
@@ -34,12 +34,12 @@ public enum VolumeKind {
         return path;
     }
 
-    /// Returns the name of a member's claim.
+    /// Returns the name of a member's PVC.
     public String claim(String ensemble, int ordinal) {
         return template + "-" + Labels.pod(ensemble, ordinal);
     }
 
-    /// Returns the kind of volume that a claim or claim template is for.
+    /// Returns the kind of volume that a PVC or PVC template is for.
     public static VolumeKind of(String claim) {
         return claim.startsWith(SNAPSHOTS.template) ? SNAPSHOTS : LOG;
     }

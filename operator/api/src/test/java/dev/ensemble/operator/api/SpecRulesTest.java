@@ -193,7 +193,7 @@ final class SpecRulesTest {
         assertNull(Objects.requireNonNull(plaintext.tls()).client());
     }
 
-    /// The name alone is the earlier form.
+    /// The bare name is the older form.
     @ParameterizedTest(name = "{0}")
     @ValueSource(
             strings = {

@@ -58,7 +58,7 @@ final class TlsStageTest {
         assertEquals(at, TlsStage.parse(at.text()));
     }
 
-    /// Another issuer has another authority. Members must trust it before any member uses its
+    /// A different issuer has a different CA. Members must trust it before any member uses its
     /// certificates, so it needs its own Secret.
     @Test
     void eachIssuerHasItsOwnSecret() throws JsonProcessingException {

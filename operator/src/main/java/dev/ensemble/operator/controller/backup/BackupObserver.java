@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Reads what the next step of a backup is decided from. It changes nothing.
+/// Reads the facts that determine the next step of a backup. It changes nothing.
 record BackupObserver(Environment environment, EnsembleClient members) {
     private static final ObjectMapper JSON = new ObjectMapper();
 

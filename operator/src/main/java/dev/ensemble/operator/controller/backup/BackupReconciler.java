@@ -54,8 +54,8 @@ import java.util.Objects;
 public final class BackupReconciler implements Reconciler<EnsembleBackup> {
     private static final Logger LOG = LoggerFactory.getLogger(BackupReconciler.class);
 
-    /// Informers report changes of the Ensemble, the Job and its pod. This interval serves what has
-    /// none: a permit must be renewed, and a missing PVC or Secret may appear.
+    /// Informers report changes of the Ensemble, the Job and its pod. This interval covers the
+    /// rest: a permit must be renewed, and a missing PVC or Secret may appear.
     private static final Duration INTERVAL = Duration.ofSeconds(15);
 
     private static final int PERMIT_SECONDS = 60;

@@ -48,13 +48,13 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
     private static final String INVALID = "Invalid";
     private static final String FAILING = "Failing";
 
-    /// Time until the next look while a backup is under way.
+    /// Time until the next reconciliation while a backup is in progress.
     private static final Duration INTERVAL = Duration.ofSeconds(20);
 
-    /// Longest time between two looks.
+    /// Longest time between two reconciliations.
     private static final Duration IDLE = Duration.ofMinutes(10);
 
-    /// A backup that is later than this is skipped.
+    /// A backup that is overdue by more than this is skipped.
     private static final Duration MAX_LATENESS = Duration.ofDays(1);
 
     private static final int FAILED_KEPT = 3;
@@ -86,7 +86,8 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
         return control.rescheduleAfter(control.isNoUpdate() ? pause(resource, backups) : INTERVAL);
     }
 
-    /// Returns the time until the next look: until a backup is due, unless one is under way.
+    /// Returns the time until the next reconciliation: until a backup is due, unless one is in
+    /// progress.
     private Duration pause(EnsembleBackupSchedule resource, List<EnsembleBackup> backups) {
         EnsembleBackupScheduleSpec spec = Objects.requireNonNull(resource.getSpec());
         if (backups.stream().anyMatch(each -> !BackupPlan.isFinished(each.getStatus()))) {

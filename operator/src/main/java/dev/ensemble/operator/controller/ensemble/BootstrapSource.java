@@ -29,8 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// The source of a new ensemble's first data, as `spec.bootstrap` names it: observes it for
-/// `BootstrapPlan`, and renders the Jobs that the plan starts.
+/// The source of a new ensemble's initial data (`spec.bootstrap`). Observes it for `BootstrapPlan`,
+/// and renders the Jobs that the plan starts.
 record BootstrapSource(RenderContext context) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -63,7 +63,7 @@ record BootstrapSource(RenderContext context) {
                     claimsExist,
                     source.fromVolume() == null ? null : reader.sourceInUse(job));
         }
-        // The import is read first: a server that runs during it is then seen afterwards.
+        // The import Job is read first, so the later reads see a server that ran during the import.
         JobState importJob = reader.job(importJob(0, 0));
         List<BootstrapFacts.Source> servers = new ArrayList<>();
         for (int i = 0; i < zooKeeper().given(); i++) {

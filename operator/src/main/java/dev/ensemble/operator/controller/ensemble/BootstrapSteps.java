@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/// Executes the steps that give a new ensemble its first data and record its formation.
+/// Executes the steps that give a new ensemble its initial data and record its formation.
 record BootstrapSteps(Execution execution) {
     Step restore() {
         return start(source().claims(), source().restoreJob(), "the restore of the backup");
@@ -75,7 +75,7 @@ record BootstrapSteps(Execution execution) {
         return step;
     }
 
-    /// The PVCs get the record first, because they outlive the resource and all other objects.
+    /// The PVCs are marked first, because they outlive the resource and all other objects.
     private void mark(Collection<PersistentVolumeClaim> claims) {
         Map<String, String> record = Map.of(Labels.BOOTSTRAPPED, execution.seen().now().toString());
         claims.forEach(claim -> execution.writer().annotateClaim(claim, record));

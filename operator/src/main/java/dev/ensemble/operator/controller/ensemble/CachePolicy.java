@@ -22,15 +22,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Decides when a reconciliation may use the informers' caches, and when it must read all objects
 /// from the API server. Thread-safe.
 ///
-/// An ensemble at rest costs at most one request a minute. Each check reads one object: in turn the
-/// `Ensemble`, because the cache may be minutes behind after a silently lost connection, and the
-/// Secret with the members' keys, which has no informer.
+/// An idle ensemble costs at most one request per minute. Each check reads one object, alternating
+/// between the `Ensemble`, because the cache may be minutes behind after a silently lost
+/// connection, and the Secret with the members' keys, which has no informer.
 final class CachePolicy {
-    /// Time between two checks. Together with a full read of about ten requests an hour this stays
-    /// below one request a minute.
+    /// Time between two checks. Together with an hourly full read of about ten requests, this stays
+    /// below one request per minute.
     private static final Duration CHECK = Duration.ofSeconds(75);
 
-    /// Time between two full reads, in which certificates that are due are renewed.
+    /// Time between two full reads, which also renew certificates that are due.
     private static final Duration FULL = Duration.ofHours(1);
 
     private final Map<String, LastRead> reads = new ConcurrentHashMap<>();
@@ -76,8 +76,8 @@ final class CachePolicy {
         return keys ? isSameSecret(cached, reader, last) : isSameEnsemble(cached, reader);
     }
 
-    /// Returns whether a decision from the caches may be reported as it is. Any problem needs a
-    /// full read: its cause may be a missing Secret, which the operator has to create again.
+    /// Returns whether a decision based on the caches may be reported as is. Any problem needs a
+    /// full read: its cause may be a missing Secret, which the operator has to recreate.
     boolean suffice(Observation seen, Decision decision) {
         LastRead last = reads.get(seen.resource().getMetadata().getUid());
         return last != null

@@ -39,7 +39,7 @@ record Dependencies(
         return factsReader.memberClient();
     }
 
-    /// Drops everything that is kept about a deleted Ensemble.
+    /// Drops all state kept for a deleted Ensemble.
     void forget(Ensemble resource) {
         metrics.forget(resource);
         backoff.forget(resource);

@@ -22,7 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/// Prometheus metrics about each ensemble, beside those of the Java Operator SDK. Thread-safe.
+/// Prometheus metrics about each ensemble, in addition to those of the Java Operator SDK.
+/// Thread-safe.
 public final class EnsembleMetrics {
     static final String QUORUM = "ensemble_quorum_available";
     static final String VOTERS = "ensemble_voters";
@@ -43,8 +44,8 @@ public final class EnsembleMetrics {
     private static final class Values {
         private volatile double quorum = Double.NaN;
 
-        /// Registered only while a quorum is expected: an alert would fire on any other value than
-        /// 1.
+        /// Registered only while a quorum is expected, because an alert fires on any value other
+        /// than 1.
         private @Nullable Meter quorumMeter;
 
         /// Whether members are starting after a hibernation and have had no quorum since.
@@ -170,8 +171,8 @@ public final class EnsembleMetrics {
         registry.counter(LEADER_CHANGES, tags(resource)).increment();
     }
 
-    /// Removes all metrics of a deleted Ensemble, including counters that other classes registered:
-    /// otherwise an alert on their last value would never end.
+    /// Removes all metrics of a deleted Ensemble, including counters that other classes registered.
+    /// Otherwise an alert on their last value would never resolve.
     void forget(Ensemble resource) {
         byEnsemble.remove(key(resource));
         List<Tag> tags = tags(resource).stream().toList();

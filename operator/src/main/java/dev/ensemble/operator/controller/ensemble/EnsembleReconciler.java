@@ -66,7 +66,7 @@ import java.util.stream.Stream;
 /// change in the cluster.
 @ControllerConfiguration(
         name = Labels.MANAGER,
-        // Deletion too, so that metrics of a deleted Ensemble are removed.
+        // Includes deletions, so that the metrics of a deleted Ensemble are removed.
         triggerReconcilerOnAllEvents = true,
         maxReconciliationInterval =
                 @MaxReconciliationInterval(interval = 5, timeUnit = TimeUnit.MINUTES))
@@ -74,7 +74,7 @@ import java.util.stream.Stream;
 public final class EnsembleReconciler implements Reconciler<Ensemble> {
     private static final Logger LOG = LoggerFactory.getLogger(EnsembleReconciler.class);
 
-    /// Failed attempts on a busy API server that are not reported in `Ready`.
+    /// Number of failed attempts on a busy API server that are not reported in `Ready`.
     private static final int SILENT_RETRIES = 2;
 
     /// Time until the next reconciliation if nothing changes in the cluster.
@@ -172,7 +172,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
         return sources;
     }
 
-    /// Wakes the Ensemble that a changed backup schedule names.
+    /// Reconciles the Ensemble that a changed backup schedule names.
     private static EventSource<?, Ensemble> schedules(EventSourceContext<Ensemble> context) {
         return new InformerEventSource<>(
                 InformerEventSourceConfiguration.from(EnsembleBackupSchedule.class, Ensemble.class)
@@ -196,7 +196,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
                 context);
     }
 
-    /// Pods belong to the StatefulSet and PVCs to nobody, so a label leads to their Ensemble.
+    /// Pods are owned by the StatefulSet and PVCs have no owner, so a label maps them to their
+    /// Ensemble.
     private static <T extends HasMetadata> EventSource<?, Ensemble> labelledObjects(
             Class<T> type, EventSourceContext<Ensemble> context) {
         return new InformerEventSource<>(

@@ -13,7 +13,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Objects;
 
-/// What the executors of a step work with.
+/// The context in which a step is executed.
 record Execution(
         Dependencies dependencies, ClusterReader reader, ClusterWriter writer, Observation seen) {
 
@@ -41,7 +41,7 @@ record Execution(
         dependencies.events().record(writer, seen.resource(), reason, message);
     }
 
-    /// Records a refusal as an event, once while its message stays the same.
+    /// Records a rejection as an event, only once while its message stays the same.
     void recordRefusal(EventRecorder.EventReason reason, String message) {
         dependencies
                 .events()

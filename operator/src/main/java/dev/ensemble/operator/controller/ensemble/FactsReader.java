@@ -43,13 +43,13 @@ import java.util.stream.IntStream;
 /// Reads the state of an ensemble from Kubernetes objects and from the members' admin ports, as
 /// facts for the planner.
 public final class FactsReader {
-    /// Limit for the number of voters in the facts, since a configuration that others changed may
+    /// Limit on the number of voters in the facts, since an externally changed configuration may
     /// hold any myid.
     private static final int MAX_MEMBERS = 100;
 
     private final EnsembleClient memberClient;
 
-    /// Address of a member's admin server. Tests use another one.
+    /// Resolves the address of a member's admin server. Tests substitute their own.
     public interface AdminAddress {
         /// Returns the root URI of the pod's admin server; null if the pod has no address yet.
         @Nullable URI of(Pod pod);
@@ -94,7 +94,7 @@ public final class FactsReader {
 
     /// Facts about an ensemble, and what was read with them.
     ///
-    /// @param metrics figures for the status; null without a leader
+    /// @param metrics metrics for the status; null without a leader
     /// @param adminRoots root URI of each running member's admin server, by myid
     record Reading(
             Facts facts,
@@ -102,8 +102,7 @@ public final class FactsReader {
             Map<Integer, URI> adminRoots,
             Map<Integer, RebalanceFacts.Run> rebalancings) {}
 
-    /// Asks all running members for their status and combines the answers with the Kubernetes
-    /// objects.
+    /// Queries the status of all running members and combines it with the Kubernetes objects.
     ///
     /// @param goal what the spec asks for
     /// @param revision revision that the pods should have
@@ -128,7 +127,7 @@ public final class FactsReader {
                 statuses.put(myid, status);
             }
         });
-        // Only voters count: an observer's word for a leader is no vote.
+        // Only voters count: the leader that an observer reports is not a vote.
         Leadership leadership =
                 LeaderResolver.of(context.size(), running, statuses.headMap(firstObserver));
         int last = Math.max(context.size(), highestOrdinal(snapshot, name) + 1);
@@ -220,7 +219,7 @@ public final class FactsReader {
                 .orElse(-1);
     }
 
-    /// Returns the claims of this ensemble that belong to no member any more.
+    /// Returns the PVCs of this ensemble that no longer belong to a member.
     private static List<Facts.VolumeState> unusedVolumes(
             ClusterSnapshot snapshot, RenderContext context, String set, int size) {
         List<Facts.VolumeState> spare = new ArrayList<>();
@@ -235,7 +234,7 @@ public final class FactsReader {
         return spare;
     }
 
-    /// Returns myids of the observers in the committed configuration, as the leader reports it,
+    /// Returns the myids of the observers in the committed configuration, as the leader reports it,
     /// without observers that the operator does not manage.
     private static Set<Integer> configuredObservers(
             Leadership leadership, Map<Integer, MemberStatus> statuses, String name) {
@@ -392,7 +391,7 @@ public final class FactsReader {
                             shown.trusted() == null ? List.of() : shown.trusted(),
                             shown.refused());
         } catch (DateTimeParseException e) {
-            return null; // The answer comes from a server with an unknown time format.
+            return null; // The server uses an unknown time format.
         }
     }
 

@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Finds a change of the spec that would restart members with a heap that their tree does not fit
-/// into. The first such member would stop all growth of the tree, or run out of memory.
+/// Detects a spec change that would restart members with a heap too small for their tree. The first
+/// such member would stop all growth of the tree, or run out of memory.
 final class HeapReduction {
     private static final Pattern MAX_HEAP = Pattern.compile("-Xmx([0-9]{1,12})([kKmMgG]?)(?!\\S)");
     private static final Pattern PERCENTAGE =

@@ -11,17 +11,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Judges from the members' reports who leads. Pure: every decision on restarts and members rests
-/// on this answer.
+/// Determines the leader from the members' reports. Pure. Every decision about restarts and
+/// membership depends on the result.
 final class LeaderResolver {
     private LeaderResolver() {}
 
-    /// Determines who leads. A leader counts if it has heard from a quorum and no other member
-    /// claims a later epoch. "No leader" is certain only if too few members are unreachable to
+    /// Determines the leader. A leader counts if it has heard from a quorum and no other member
+    /// reports a later epoch. "No leader" is certain only if the unreachable members are too few to
     /// elect or be one.
     ///
-    /// Example with members 1, 2 and 3: if 1 and 2 answer and follow nobody, there is no leader. If
-    /// only 1 answers, 2 and 3 may have a leader, so the answer is unknown.
+    /// Example with members 1, 2 and 3: if 1 and 2 respond and follow nobody, there is no leader.
+    /// If only 1 responds, 2 and 3 may have a leader, so the result is unknown.
     static Leadership of(int replicas, int running, Map<Integer, MemberStatus> statuses) {
         List<MemberStatus> leaders =
                 statuses.values().stream()

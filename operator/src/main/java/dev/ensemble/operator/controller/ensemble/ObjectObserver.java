@@ -72,9 +72,9 @@ final class ObjectObserver {
         return facts();
     }
 
-    /// Kubernetes keeps a PVC while any pod names it, even a completed one. So a restore Job is
-    /// deleted once its result is recorded. An import Job expires by itself, because people read
-    /// its log; it is deleted earlier only if a PVC is waiting.
+    /// Kubernetes keeps a PVC while any pod references it, even a completed one. So a restore Job
+    /// is deleted once its result is recorded. An import Job is left to expire, because users read
+    /// its log; it is deleted earlier only if a PVC is waiting for that.
     private void deleteFinishedJobs() {
         RenderContext context = target.context();
         if (target.isFrozen()

@@ -145,8 +145,8 @@ record ObjectSteps(Execution execution) {
                 "Next stage of TLS: " + step.stage().says());
     }
 
-    /// Certificates come first: a member does not start without the files that its configuration
-    /// names.
+    /// Certificates come first, because a member does not start without the files that its
+    /// configuration names.
     private Decision signAndMoveTo(
             RenderContext next, Step step, EventRecorder.EventReason reason, String message) {
         OperatorCa.Update update =

@@ -9,9 +9,9 @@ import java.time.Instant;
 
 /// What one reconciliation has read.
 ///
-/// @param situation the input of the plan; the other components serve to execute and report its
-///   step
-/// @param members the members' answers
+/// @param situation the input of the plan; the other components are for executing and reporting its
+///     step
+/// @param members the members' responses
 /// @param caUpdate what the operator's CA would write to its Secrets
 record Observation(
         Instant now,

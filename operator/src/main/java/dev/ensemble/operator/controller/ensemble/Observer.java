@@ -32,10 +32,11 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads the state of an ensemble from Kubernetes and from its members. It has no way to write.
+/// Reads the state of an ensemble from Kubernetes and from its members. It cannot write.
 record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
-    /// Observes with the informers' caches. Secrets, Jobs, migrations and cert-manager have none.
-    /// [CachePolicy] allows this only while the last full read found nothing pending in them.
+    /// Observes through the informers' caches. Secrets, Jobs, migrations and cert-manager are not
+    /// cached, so [CachePolicy] allows this only if the last full read found nothing pending in
+    /// them.
     Observation fromCaches(Ensemble resource) {
         ClusterSnapshot snapshot = reader.cachedSnapshot(resource.getMetadata().getName());
         Target target = renderer(resource, snapshot).render(null, true);
@@ -60,7 +61,7 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
         String name = resource.getMetadata().getName();
         ClusterSnapshot found = reader.snapshot(namespace, name);
         List<String> leftovers = new VolumeOwners(resource, found).leftovers();
-        // Nothing that the leftovers record may reach the status.
+        // Nothing recorded on the leftover objects may reach the status.
         ClusterSnapshot snapshot = leftovers.isEmpty() ? found : ClusterSnapshot.EMPTY;
         dependencies.backoff().refusalsOf(resource).nodeZones().forget();
         TargetRenderer renderer = renderer(resource, snapshot);
@@ -107,7 +108,7 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
 
     private record Checked(Target target, FactsReader.Reading members) {}
 
-    /// Asks the members, and freezes the target if its heap is too small for their tree.
+    /// Queries the members, and freezes the target if its heap is too small for their tree.
     private Checked checkHeap(Ensemble resource, ClusterSnapshot snapshot, Target target) {
         FactsReader.Reading members = members(resource, snapshot, target);
         Target frozen = target.frozenForHeap(snapshot, members.facts());

@@ -191,8 +191,9 @@ record OperatorCa(
                 context.commonName(stage));
     }
 
-    /// The annotation is a hash of the desired metadata. It shows that an adopted Secret needs its
-    /// new owner, or that labels in the spec have changed, whatever others have added since.
+    /// The annotation is a hash of the desired metadata. It reveals that an adopted Secret needs
+    /// its new owner, or that labels in the spec have changed, regardless of what other tools have
+    /// added.
     private Secret secret(String name, Map<String, String> entries) {
         Secret secret = context.secret(name, entries);
         return new SecretBuilder(secret)

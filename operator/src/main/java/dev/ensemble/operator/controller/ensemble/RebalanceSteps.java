@@ -22,8 +22,8 @@ record RebalanceSteps(Execution execution) {
         return finish(outcome, "start");
     }
 
-    /// The run still reports as running while it waits for its last clients. The backoff keeps the
-    /// request from being repeated meanwhile.
+    /// The run is still reported as running while it waits for its last clients. The backoff keeps
+    /// the request from being retried meanwhile.
     Step stop(Step.StopRebalance step) {
         execution.refusals().postponeRebalance(execution.seen().now());
         return finish(

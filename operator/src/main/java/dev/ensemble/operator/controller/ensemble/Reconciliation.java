@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/// One reconciliation of one Ensemble: observe, decide, execute one step, report. It may stop at
-/// any point, by an exception or with the process: it keeps no progress, and the next one starts
-/// from what the cluster holds then.
+/// One reconciliation of one Ensemble: observe, decide, execute one step, report. An exception or a
+/// process exit may interrupt it at any point: it keeps no progress, and the next one starts from
+/// the cluster's state.
 record Reconciliation(Dependencies dependencies, ClusterReader reader, ClusterWriter writer) {
     /// @param resource the Ensemble as it was read
     /// @param settled whether nothing remains to be done
@@ -32,7 +32,7 @@ record Reconciliation(Dependencies dependencies, ClusterReader reader, ClusterWr
         Observer observer = new Observer(dependencies, reader, now);
         CachePolicy caches = dependencies.cachePolicy();
 
-        // An ensemble at rest costs no requests: its status comes from the caches.
+        // An idle ensemble costs no requests: its status comes from the caches.
         if (caches.mayUse(cached, reader, now)) {
             Observation seen = observer.fromCaches(cached);
             Decision decision = decide(seen);

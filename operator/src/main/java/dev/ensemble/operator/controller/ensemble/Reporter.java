@@ -113,7 +113,7 @@ record Reporter(
     }
 
     /// The status must not record the identity of PVCs that the Ensemble has rejected or not used
-    /// yet. If a person then deleted them, it would wait for their data and never form.
+    /// yet. If a user then deleted them, it would wait for their data and never form.
     private boolean hasTakenOverVolumes() {
         Target target = seen.target();
         return target.foreignData() == null
@@ -155,7 +155,8 @@ record Reporter(
         return all.isEmpty() ? null : all;
     }
 
-    /// Returns the address of an external Service that leads to these pods; null while it has none.
+    /// Returns the address of an external Service that routes to these pods; null while it has
+    /// none.
     private @Nullable String endpoint(String serviceName, Stream<Pod> pods) {
         for (Service service : reader.cached(Service.class)) {
             if (service.getMetadata().getName().equals(serviceName)) {

@@ -26,7 +26,7 @@ record RetentionSteps(Dependencies dependencies, ClusterWriter writer, Ensemble 
         return step;
     }
 
-    /// The policy comes first, or the StatefulSet controller would add its references again.
+    /// The policy is changed first, or the StatefulSet controller would add its references again.
     private void release(Step.ReleaseVolumes step) {
         boolean released = true;
         for (StatefulSet set : step.sets()) {
@@ -43,7 +43,7 @@ record RetentionSteps(Dependencies dependencies, ClusterWriter writer, Ensemble 
         }
     }
 
-    /// The roles of an earlier release do not allow it. That must not stop all other steps.
+    /// The roles of an earlier release do not allow this, which must not block the other steps.
     private void addFinalizer() {
         EventReason denied = EventReason.FinalizerDenied;
         try {

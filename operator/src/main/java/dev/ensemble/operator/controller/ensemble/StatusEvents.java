@@ -139,7 +139,7 @@ final class StatusEvents {
         }
     }
 
-    /// The other sources have their events from the steps that fill the volumes.
+    /// The events for the other sources come from the steps that fill the volumes.
     private void recordDataSource(@Nullable EnsembleStatus before, EnsembleStatus status) {
         String type = "DataSourceMatches";
         String last = before == null ? "" : reason(before, type);

@@ -37,7 +37,7 @@ final class StepExecutor {
     }
 
     /// Returns the decision as the status reports it: with the executed step, or with what that
-    /// step waits for now.
+    /// step is waiting for.
     Decision execute(Decision decision) {
         if (!(decision.step() instanceof Step.Action action)) {
             return decision;
@@ -171,9 +171,10 @@ final class StepExecutor {
         return replace;
     }
 
-    /// A ready pod is evicted first: the budget may refuse, and a deleted PVC cannot be brought
-    /// back. Any other pod is deleted last, because it may be gone at once, and its successor would
-    /// use the old PVCs. After a crash in between, the plan chooses the same member again.
+    /// A ready pod is evicted before its PVCs are deleted: the budget may deny the eviction, and a
+    /// deleted PVC cannot be restored. Any other pod is deleted last, because it may disappear
+    /// immediately, and its successor would use the old PVCs. After a crash in between, the plan
+    /// chooses the same member again.
     private Step replaceVolumes(Step.ReplaceVolumes replace) {
         String uid = replace.uid();
         boolean evicts = replace.method() == Step.RestartMethod.EVICT;
@@ -207,7 +208,7 @@ final class StepExecutor {
         return replace;
     }
 
-    /// An eviction also succeeds if another pod has the name by now, and that one keeps running.
+    /// An eviction also succeeds if another pod has taken the name, and that pod keeps running.
     private boolean isStopping(String pod, String uid) {
         HasMetadata current =
                 execution.reader().current(Objects.requireNonNull(snapshot.pods().get(pod)));

@@ -36,7 +36,7 @@ final class TargetRenderer {
     private final ClusterSnapshot snapshot;
     private final String name;
 
-    /// The spec in force: no member runs while a backup is restored in place.
+    /// The effective spec: no member runs while a backup is restored in place.
     private final EnsembleSpec spec;
 
     /// @param foreignData why the volumes' id is rejected; null if it is this Ensemble's
@@ -153,8 +153,8 @@ final class TargetRenderer {
         return problems;
     }
 
-    /// The operator signs its requests to members for the ensemble's id, and whoever may edit PVCs
-    /// can write any id on them. So the id of another Ensemble is rejected. Only the operator
+    /// The operator signs its requests to members for the ensemble's id, and anyone who may edit
+    /// PVCs can write any id on them. So the id of another Ensemble is rejected. Only the operator
     /// writes the status, and it does not record a rejected id there.
     private Identity identity() {
         String recorded = ClusterSnapshot.recordedId(resource);
@@ -192,8 +192,9 @@ final class TargetRenderer {
         return new Identity(id, null);
     }
 
-    /// Members that started on copied PVCs would contact the original's members under their
-    /// identity. This operator may not watch the original's namespace, so only the PVCs can tell.
+    /// Members that started on copied PVCs would contact the original's members with the same
+    /// identities. This operator may not be watching the original's namespace, so only the PVCs
+    /// reveal a copy.
     private @Nullable String originalOfCopiedClaims() {
         String self = resource.getMetadata().getNamespace() + "/" + name;
         return snapshot.claims().values().stream()

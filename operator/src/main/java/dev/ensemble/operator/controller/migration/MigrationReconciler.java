@@ -45,23 +45,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// Controller of `EnsembleMigration`: lets an Ensemble take the place of a running ZooKeeper, as
+/// Controller of `EnsembleMigration`: replaces a running ZooKeeper with an Ensemble, as
 /// [MigrationPlan] decides. Once ZooKeeper is stopped, the names of its pods resolve to the members
 /// ([ZooKeeperPodNames]) for as long as the resource exists.
 @ControllerConfiguration(name = "ensemble-migration", triggerReconcilerOnAllEvents = true)
 @GradualRetry(maxAttempts = -1, initialInterval = 1000, maxInterval = 60_000)
 public final class MigrationReconciler implements Reconciler<EnsembleMigration> {
 
-    /// Time between two queries of a mirror that is starting, copying or cutting. No informer
-    /// reports its progress.
+    /// Polling interval for a mirror that is starting, copying or cutting over. No informer reports
+    /// its progress.
     private static final Duration INTERVAL = Duration.ofSeconds(3);
 
-    /// The same while a person has to act, which may take days. An approval or a change of the
-    /// Ensemble is reconciled at once.
+    /// Polling interval while a user has to act, which may take days. An approval or a change of
+    /// the Ensemble is reconciled immediately.
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(30);
 
-    /// Interval after the migration, in which only the names of ZooKeeper's pods are kept up to
-    /// date. It may last for years, and each look takes three requests to the API server.
+    /// Interval after the migration, when only the names of ZooKeeper's pods are kept up to date.
+    /// That may last for years, and each reconciliation takes three requests to the API server.
     private static final Duration NAMES_INTERVAL = Duration.ofSeconds(10);
 
     private final Environment environment;
@@ -144,7 +144,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
         return UpdateControl.noUpdate();
     }
 
-    /// Reads only what can matter in the present state. A deletion does not depend on other
+    /// Reads only what can matter in the current state. A deletion does not depend on other
     /// migrations, which may be unreadable.
     private Observation observe(EnsembleMigration resource) {
         ClusterReader reader = environment.reader();

@@ -21,30 +21,30 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Lets the names of ZooKeeper's pods, such as `zookeeper-0.zookeeper-headless`, lead to the
-/// members of the Ensemble that has taken ZooKeeper's place.
+/// Makes the names of ZooKeeper's pods, such as `zookeeper-0.zookeeper-headless`, resolve to the
+/// members of the Ensemble that has replaced ZooKeeper.
 ///
-/// Cluster DNS takes these names from all EndpointSlices of ZooKeeper's headless Service. One more
-/// slice beside those of Kubernetes changes none of ZooKeeper's objects. It exists only while no
-/// pod has such a name: ZooKeeper's servers find each other by them.
+/// Cluster DNS takes these names from all EndpointSlices of ZooKeeper's headless Service, so one
+/// additional slice is enough, and none of ZooKeeper's objects changes. The slice exists only while
+/// no pod has such a name, because ZooKeeper's servers find each other by these names.
 record ZooKeeperPodNames(KubernetesClient client) {
     private static final String SERVICE = "kubernetes.io/service-name";
     private static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 
     enum State {
-        /// The ZooKeeper servers have no names that could lead elsewhere.
+        /// The ZooKeeper servers have no names that could be redirected.
         NONE,
-        /// Pods still have them, or no member is ready.
+        /// Pods still have the names, or no member is ready.
         NOT_FREE,
         SERVED
     }
 
     /// Host names of pods.
     ///
-    /// @param service the headless Service that gives them
+    /// @param service the headless Service that provides them
     private record Names(String service, Set<String> pods) {}
 
-    /// Writes or deletes the slice. {@return where the names lead now}
+    /// Writes or deletes the slice, and returns the resulting state of the names.
     ///
     /// @param servers the ZooKeeper servers, as `HOST:QUORUMPORT:CLIENTPORT`
     State update(EnsembleMigration migration, String ensemble, List<String> servers) {

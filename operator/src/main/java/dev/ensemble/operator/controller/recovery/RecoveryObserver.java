@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-/// Reads what a recovery is decided from. It changes nothing.
+/// Reads the facts that determine a recovery. It changes nothing.
 record RecoveryObserver(Environment environment, EnsembleClient client) {
     static RecoveryFacts facts(Ensemble ensemble, ClusterSnapshot snapshot) {
         return new RecoveryFacts(
@@ -54,7 +54,7 @@ record RecoveryObserver(Environment environment, EnsembleClient client) {
                 ClusterSnapshot.annotation(claim, Labels.RESTORING));
     }
 
-    /// Asks all voters that should exist about their data.
+    /// Queries all voters that should exist about their data.
     List<MemberData> members(Ensemble ensemble, ClusterSnapshot snapshot) {
         String name = ensemble.getMetadata().getName();
         int first = ensemble.specOrDefaults().firstMyid();

@@ -49,11 +49,11 @@ import java.util.Objects;
 public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryReconciler.class);
 
-    /// Time between two steps of an approved recovery, unless an informer reports a change before.
+    /// Time between two steps of an approved recovery, unless an informer reports a change earlier.
     private static final Duration STEP_INTERVAL = Duration.ofSeconds(5);
 
-    /// Time between two queries of the members while a person has to act, which may take days. An
-    /// approval is reconciled at once and checked against a new plan.
+    /// Time between two queries of the members while a user has to act, which may take days. An
+    /// approval is reconciled immediately and checked against a new plan.
     private static final Duration PLAN_INTERVAL = Duration.ofSeconds(30);
 
     private final Environment environment;
@@ -191,8 +191,8 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
         return progress.afterJob(state, observer.explainUnschedulable(step, state, context));
     }
 
-    /// A recovery that is not possible may become so when members respond again, and one that is
-    /// planned waits for an approval: neither is stalled.
+    /// An impossible recovery may become possible when members respond again, and a planned one is
+    /// waiting for approval, so neither is stalled.
     private UpdateControl<EnsembleRecovery> report(
             EnsembleRecovery resource, EnsembleRecoveryStatus status) {
         boolean recovered = RecoveryPlan.RECOVERED.equals(status.phase());

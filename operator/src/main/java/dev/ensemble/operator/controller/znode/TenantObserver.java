@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Reads what both controllers of tenants need: the leader, and the labels of namespaces.
+/// Reads what both tenant controllers need: the leader, and the labels of namespaces.
 record TenantObserver(Environment environment, EnsembleClient members) {
     /// @param root root URI of its admin port
     record Leader(URI root, Audience audience) {}
 
-    /// Returns null if no member reports that it leads.
+    /// Returns null if no member reports being the leader.
     @Nullable Leader leader(Ensemble ensemble) {
         String id = ensemble.getStatus() == null ? null : ensemble.getStatus().ensembleId();
         if (id == null) {

@@ -26,12 +26,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Holds all tenants of an ensemble to its `spec.znodes`: revokes those that it no longer admits,
+/// Enforces an ensemble's `spec.znodes` on all its tenants: revokes those that it no longer admits,
 /// and lowers limits that exceed its maximums. It never grants anything.
 ///
 /// [ZnodeReconciler] does the same, but only while an `EnsembleZnode` exists and can be reconciled.
-/// A tenant controls that: it can delete the resource and keep both its data and its password. So
-/// this controller takes the tenants from the leader.
+/// That is under the tenant's control: it can delete the resource and keep both its data and its
+/// password. So this controller gets the tenants from the leader.
 @ControllerConfiguration(name = "ensemble-tenants")
 @GradualRetry(maxAttempts = -1, initialInterval = 1000, maxInterval = 60_000)
 public final class TenantPolicyReconciler implements Reconciler<Ensemble> {

@@ -45,9 +45,9 @@ record ZnodeClaims(EnsembleZnode resource, Ensemble ensemble) {
         return new ZnodeClaim(path(resource), owner(resource), identities, keepsOthers, limits);
     }
 
-    /// The leader needs at least one digest, so it gets one that no password has.
+    /// The leader requires at least one digest, so it gets one that matches no password.
     ZnodeClaim revocation() {
-        // With the quota alone, a leader of an earlier release accepts the request too.
+        // Only the quota is sent, so that a leader of an earlier release accepts the request too.
         Map<String, Long> quota = limits();
         quota.keySet().retainAll(List.of("znodes", "bytes"));
         var nobody = Map.of(DIGESTS, List.of(ZnodeSecret.user(resource) + ":revoked"));

@@ -56,11 +56,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Controller of `EnsembleZnode`: lets the leader of the ensemble create the znode with its ACL and
+/// Controller of `EnsembleZnode`: has the ensemble's leader create the znode with its ACL and
 /// quota, and writes the Secret for the application, as [ZnodePlan] decides.
 ///
-/// A resource has a finalizer only while its data is to be deleted with it. All others can be
-/// deleted while no operator runs.
+/// A resource has a finalizer only if its data is to be deleted with it. All others can be deleted
+/// while no operator runs.
 @ControllerConfiguration(name = "ensemble-znode", triggerReconcilerOnAllEvents = true)
 @GradualRetry(maxAttempts = -1, initialInterval = 1000, maxInterval = 60_000)
 public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
@@ -68,14 +68,14 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZnodeReconciler.class);
 
-    /// Time between two looks at the Secret of a resource that is ready.
+    /// Time between two checks of the Secret of a resource that is ready.
     private static final Duration SECRET_CHECK = Duration.ofMinutes(1);
 
     /// Time between two checks of everything else.
     private static final Duration FULL_CHECK = Duration.ofMinutes(10);
 
-    /// Shortest and longest time between two attempts. It grows with the time that a resource has
-    /// been waiting, since an ensemble may hibernate for weeks.
+    /// Minimum and maximum retry interval. It grows with the time that a resource has been waiting,
+    /// since an ensemble may hibernate for weeks.
     private static final Duration MIN_RETRY = Duration.ofSeconds(5);
 
     private static final Duration MAX_RETRY = Duration.ofMinutes(1);
@@ -87,11 +87,11 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
     /// @param until time of the next full check
     private record Settled(@Nullable Long generation, String secretVersion, Instant until) {}
 
-    /// Result of one look at a resource.
+    /// Result of one reconciliation.
     ///
     /// @param secretName null until the Secret exists
-    /// @param next time until the next look; null if it depends on how long the resource has been
-    ///   waiting
+    /// @param next time until the next reconciliation; null if it depends on how long the resource
+    ///     has been waiting
     private record Outcome(
             ZnodeReason reason,
             String message,
@@ -108,8 +108,8 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
     /// The state of each resource's Ensemble at its last reconciliation, by the resource's uid.
     private final Map<String, String> ensembleStates = new ConcurrentHashMap<>();
 
-    /// New passwords that are not in their Secret yet, by the resource's uid. After a restart of
-    /// the operator another one is made.
+    /// New passwords that are not in their Secret yet, by the resource's uid. After an operator
+    /// restart another one is generated.
     private final Map<String, Password> pending = new ConcurrentHashMap<>();
 
     public ZnodeReconciler(Environment environment, EnsembleClient members, ZnodeClient znodes) {
@@ -340,7 +340,8 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         ensembleStates.remove(resource.getMetadata().getUid());
         settled.remove(resource.getMetadata().getUid());
         pending.remove(resource.getMetadata().getUid());
-        // The policy may still be changed, such as for an ensemble that will never lead again.
+        // The policy can still be changed, for example if the ensemble will never have a leader
+        // again.
         boolean retains = spec(resource).reclaimPolicy() == ReclaimPolicy.Retain;
         if (isDeleted && retains) {
             reportRetained(resource);

@@ -32,9 +32,9 @@ import java.util.Map;
 
 /// The Job that takes a backup, with the server's image and its `backup` command.
 ///
-/// Authorisation works without the operator's key and without a Secret: an init container creates a
-/// random secret and reports its hash in the termination message. The operator then tells a member
-/// to give a backup to a client that presents this secret. The secret itself never leaves the pod.
+/// Authorization needs neither the operator's key nor a Secret: an init container creates a random
+/// secret and reports its hash in the termination message. The operator then allows a member to
+/// serve a backup to a client that presents this secret. The secret itself never leaves the pod.
 public final class BackupJob {
     /// Label of the Job's pods; the value is the name of the `EnsembleBackup`.
     public static final String LABEL = "ensemble.dev/backup";
@@ -54,7 +54,7 @@ public final class BackupJob {
 
     private BackupJob() {}
 
-    /// Returns the name of the backup's file in the folder of the destination.
+    /// Returns the name of the backup's file in the destination directory.
     public static String file(String backup) {
         return backup + ".ensemble";
     }
@@ -62,8 +62,8 @@ public final class BackupJob {
     /// Returns the Job, which is deleted together with its `EnsembleBackup`.
     ///
     /// @param context the ensemble to back up
-    /// @throws InvalidSpecException if resources or tolerations in the spec of the ensemble are not
-    ///     valid in a pod
+    /// @throws InvalidSpecException if resources or tolerations in the spec of the ensemble are
+    ///     invalid in a pod
     public static Job of(EnsembleBackup backup, EnsembleBackupSpec spec, RenderContext context)
             throws InvalidSpecException {
         String name = backup.getMetadata().getName();
@@ -132,7 +132,8 @@ public final class BackupJob {
         job.setMetadata(ExtraMetadata.of(context.spec()).addTo(job.getMetadata()));
         Affinity affinity = job.getSpec().getTemplate().getSpec().getAffinity();
         if (affinity != null) {
-            // A rule that keeps members apart would leave no node for a backup beside them.
+            // An anti-affinity rule that keeps members apart would leave no node for the backup
+            // pod.
             affinity.setPodAntiAffinity(null);
         }
         return job;
@@ -161,8 +162,8 @@ public final class BackupJob {
         return BackupStorage.of(claim == null ? null : claim.name(), spec.destination().s3());
     }
 
-    /// Arguments of the backup command. They name all members, because the one that gives the
-    /// backup is chosen only when the pod runs.
+    /// Returns the arguments of the backup command. They name all members, because the one that
+    /// serves the backup is chosen only when the pod runs.
     private static List<String> arguments(
             String name, EnsembleBackupSpec spec, RenderContext context) {
         List<ZooCfg.Server> servers =

@@ -12,21 +12,21 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Access of a Job's pod to a volume claim for backups, or to a bucket. The credentials of a bucket
-/// are mounted as files, so that they appear in no argument and no environment variable. A bucket
-/// without a Secret is reached by the role of the pod's service account.
+/// How a Job's pod accesses a backup PVC or a bucket. The credentials of a bucket are mounted as
+/// files, so that they appear in no argument or environment variable. A bucket without a Secret is
+/// accessed with the role of the pod's service account.
 ///
-/// @param volumes the mounted claim, or the Secret with the credentials
+/// @param volumes the mounted PVC, or the Secret with the credentials
 /// @param mounts mounts of these volumes
 /// @param root prefix of a file's location
-/// @param options options on the storage for the server's commands
+/// @param options storage options for the server's commands
 record BackupStorage(
         List<Volume> volumes, List<VolumeMount> mounts, String root, List<String> options) {
     private static final String CLAIM = "/backup";
     private static final String CREDENTIALS = "/credentials";
     private static final int READABLE_BY_GROUP = 0440;
 
-    /// Returns access to the claim or the bucket; the CRD makes sure that exactly one is given.
+    /// Returns access to the PVC or the bucket; the CRD ensures that exactly one is given.
     static BackupStorage of(@Nullable String claim, @Nullable S3Bucket bucket) {
         return bucket == null ? of(claim) : of(bucket);
     }
@@ -45,7 +45,6 @@ record BackupStorage(
                 List.of());
     }
 
-    /// Returns access to the bucket.
     static BackupStorage of(S3Bucket bucket) {
         List<String> options = new ArrayList<>(List.of("--s3-region", bucket.region()));
         if (bucket.endpoint() != null) {

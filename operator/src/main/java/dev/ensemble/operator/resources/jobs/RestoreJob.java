@@ -34,7 +34,7 @@ public final class RestoreJob {
     /// Label of the Job's pods; the value is the name of the Job.
     public static final String LABEL = "ensemble.dev/restore";
 
-    /// Name of the container whose termination message says why the restore failed.
+    /// Name of the container whose termination message reports why the restore failed.
     public static final String RESTORE_CONTAINER = "restore";
 
     private static final int RETRIES = 2;
@@ -43,7 +43,7 @@ public final class RestoreJob {
 
     private RestoreJob() {}
 
-    /// Returns the volume claims of a member, exactly as the StatefulSet would create them.
+    /// Returns the PVCs of a member, exactly as the StatefulSet would create them.
     public static List<PersistentVolumeClaim> claims(RenderContext context, int ordinal) {
         return StatefulSets.claimTemplates(context).stream()
                 .map(each ->
@@ -60,10 +60,10 @@ public final class RestoreJob {
                 .toList();
     }
 
-    /// Returns the Job that restores the backup a new ensemble starts with, on the volumes of its
-    /// first member.
+    /// Returns the Job that restores a new ensemble's initial backup to the volumes of its first
+    /// member.
     ///
-    /// @throws InvalidSpecException if resources or tolerations in the spec are not valid in a pod
+    /// @throws InvalidSpecException if resources or tolerations in the spec are invalid in a pod
     public static Job of(RenderContext context, EnsembleSpec.FromBackup source)
             throws InvalidSpecException {
         return of(context, source, 0, context.name() + "-restore", List.of());
@@ -72,11 +72,11 @@ public final class RestoreJob {
     /// Returns the Job that gives the first member of a new ensemble the data of a copied volume,
     /// with a new identity.
     ///
-    /// @throws InvalidSpecException if resources or tolerations in the spec are not valid in a pod
+    /// @throws InvalidSpecException if resources or tolerations in the spec are invalid in a pod
     public static Job of(RenderContext context, EnsembleSpec.FromVolume source)
             throws InvalidSpecException {
         List<Volume> copies = new ArrayList<>();
-        // With two volumes, that for snapshots is the `dataDir`, which comes first.
+        // With two volumes, the snapshot volume is the `dataDir`, which comes first.
         if (source.snapshotsClaim() != null) {
             copies.add(readOnlyVolume("copied-snapshots", source.snapshotsClaim()));
         }
@@ -99,8 +99,8 @@ public final class RestoreJob {
                 Stream.concat(memberVolumes(context, 0).stream(), copies.stream()).toList());
     }
 
-    /// The whole volume is read-only, not only its mount: otherwise kubelet would give the files to
-    /// the group of this pod.
+    /// The whole volume is read-only, not only its mount. Otherwise kubelet would change the files'
+    /// group to that of this pod.
     static Volume readOnlyVolume(String name, String claim) {
         return new VolumeBuilder()
                 .withName(name)
@@ -119,12 +119,12 @@ public final class RestoreJob {
                 .build();
     }
 
-    /// Returns the Job that replaces the data on the volumes of an existing member by a backup.
+    /// Returns the Job that replaces the data on the volumes of an existing member with a backup.
     ///
     /// @param ordinal ordinal of the member
     /// @param recovery id of the recovery; each volume is restored once for each id
     /// @param afterEpoch the restored data gets a higher epoch than this one
-    /// @throws InvalidSpecException if resources or tolerations in the spec are not valid in a pod
+    /// @throws InvalidSpecException if resources or tolerations in the spec are invalid in a pod
     public static Job inPlace(
             RenderContext context,
             EnsembleSpec.FromBackup source,

@@ -23,33 +23,33 @@ import java.util.Objects;
 /// ZooKeeper servers.
 ///
 /// The volumes of these servers are often in different zones, or on different nodes, so no pod can
-/// mount them all. One Job for each server reports how new its data are, and another one imports
-/// the newest. The same happens with copies in a bucket.
+/// mount them all. One Job per server reports how recent its data is, and another one imports the
+/// newest. Copies in a bucket are handled the same way.
 public final class ZooKeeperImportJob {
     private static final String DATA = "zookeeper";
     private static final String LOG = "zookeeper-log";
 
-    /// Kubernetes deletes finished Jobs after this time. Their pods would otherwise keep the claims
-    /// of ZooKeeper from being deleted. Until then their logs can be read.
+    /// Kubernetes deletes finished Jobs after this time. Their pods would otherwise keep
+    /// ZooKeeper's PVCs from being deleted. Until then their logs can be read.
     private static final int SECONDS_KEPT = 86_400;
 
-    /// Exit codes of the server's commands that mean the same at every attempt. A bucket that does
-    /// not answer has another one.
+    /// Exit codes of the server's commands that a retry would not change. An unresponsive bucket
+    /// causes a different one.
     private static final List<Integer> FINAL_EXIT_CODES = List.of(1, 2, 3);
 
     private ZooKeeperImportJob() {}
 
-    /// The data of one server, as the server's commands reach them in a pod.
+    /// The data of one server, as the server's commands access it in a pod.
     ///
     /// @param folders the argument `DIR`
     /// @param options options for a bucket
     private record Data(
             String folders, List<String> options, List<VolumeMount> mounts, List<Volume> volumes) {}
 
-    /// Returns the Job whose termination message says how new the data of a server are.
+    /// Returns the Job whose termination message reports how recent a server's data is.
     ///
     /// @param index position of the server in `claims` or `folders` of `fromZooKeeper`
-    /// @throws InvalidSpecException if resources or tolerations in the spec are not valid in a pod
+    /// @throws InvalidSpecException if resources or tolerations in the spec are invalid in a pod
     public static Job inspection(
             RenderContext context, EnsembleSpec.FromZooKeeper source, int index)
             throws InvalidSpecException {
@@ -84,7 +84,7 @@ public final class ZooKeeperImportJob {
     ///
     /// @param index position of the server with the newest data
     /// @param afterEpoch highest epoch that any of the servers has accepted
-    /// @throws InvalidSpecException if resources or tolerations in the spec are not valid in a pod
+    /// @throws InvalidSpecException if resources or tolerations in the spec are invalid in a pod
     public static Job of(
             RenderContext context, EnsembleSpec.FromZooKeeper source, int index, long afterEpoch)
             throws InvalidSpecException {

@@ -298,7 +298,7 @@ final class BackupReconcilerTest {
                 .count();
     }
 
-    /// The role comes from the service account, by variables that Amazon EKS adds to the pod.
+    /// The role comes from the service account, through variables that Amazon EKS adds to the pod.
     @Test
     void bucketWithoutASecretIsReachedByTheServiceAccount() {
         destination =
@@ -313,7 +313,7 @@ final class BackupReconcilerTest {
                 List.of("work", "tmp"), pod.getVolumes().stream().map(Volume::getName).toList());
     }
 
-    /// The key must not appear in the Job, since many people may read Jobs.
+    /// The key must not appear in the Job, since many users may read Jobs.
     @Test
     void bucketCredentialsAreMountedAsFiles() {
         destination =
@@ -473,7 +473,7 @@ final class BackupReconcilerTest {
         assertEquals("orders-0 serves the backup", message());
     }
 
-    /// Whoever may edit volume claims could otherwise have a request signed for another ensemble.
+    /// Anyone who may edit PVCs could otherwise have a request signed for another ensemble.
     @Test
     void requestsAreForTheIdInTheStatus() {
         createEnsemble(3);

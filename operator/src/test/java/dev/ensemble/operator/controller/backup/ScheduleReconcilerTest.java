@@ -214,7 +214,7 @@ final class ScheduleReconcilerTest {
         assertEquals(List.of("nightly-202601310630"), names());
     }
 
-    /// Stored schedules have `tz: UTC`, the default of earlier definitions.
+    /// Stored schedules have `tz: UTC`, the default of older CRDs.
     @Test
     void timeZoneCountsMoreThanItsEarlierName() {
         var spec =

@@ -40,7 +40,7 @@ public final class ApplyingDispatcher extends KubernetesMixedDispatcher {
         super(expectations);
     }
 
-    /// Starts a mock server that stores objects and also answers by expectations.
+    /// Starts a mock server that stores objects and also responds according to expectations.
     public static KubernetesMockServer startServer() {
         Map<ServerRequest, Queue<ServerResponse>> expectations = new ConcurrentHashMap<>();
         var server =

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// An API server that answers every request with 429 for a while, as API Priority and Fairness does
-/// when it is overloaded.
+/// An API server that rejects every request with 429 for a while, as API Priority and Fairness does
+/// under overload.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class BusyApiServerTest {
     private static final String ENSEMBLES = "/apis/ensemble.dev/v1alpha1/ensembles";
@@ -37,8 +37,8 @@ final class BusyApiServerTest {
     private static final long PAUSE_NANOS = 20_000_000;
     private static final int RETRY_MILLIS = 100;
 
-    /// More refusals than the Kubernetes client retries in one reconciliation, and more than the
-    /// operator accepts before `Ready` reports them.
+    /// More rejections than the Kubernetes client retries in one reconciliation, and more than the
+    /// operator tolerates before `Ready` reports them.
     private static final int REFUSALS = 30;
 
     private final InMemoryApiServer api =
@@ -61,7 +61,7 @@ final class BusyApiServerTest {
         client.getConfiguration().setRequestRetryBackoffLimit(2);
         client.getConfiguration().setWatchReconnectInterval(RETRY_MILLIS);
         members.readConfigFrom(this::zooCfg);
-        // The operator's own retries, with short pauses that do not grow.
+        // The operator's own retries, with a short, constant backoff.
         var retry = new GenericRetry();
         retry.initFrom(
                 Objects.requireNonNull(EnsembleReconciler.class.getAnnotation(GradualRetry.class)));
@@ -153,7 +153,7 @@ final class BusyApiServerTest {
         apply("50");
         api.busy(true);
         Thread started = Thread.ofPlatform().start(this::start);
-        refuseRequests(3); // Informers try again after pauses that grow.
+        refuseRequests(3); // Informers retry with a growing backoff.
         await("Ready", () -> ready().equals("True AllMembersReady"));
         assertTrue(started.isAlive() || operator.getRuntimeInfo().isStarted());
     }

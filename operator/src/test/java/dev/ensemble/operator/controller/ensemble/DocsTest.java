@@ -88,7 +88,7 @@ final class DocsTest {
         }
     }
 
-    /// A person on call may have kubectl without the plugin, and the server's image contains no
+    /// An on-call engineer may have kubectl without the plugin, and the server's image contains no
     /// other programs.
     @Test
     void runbooksUseOnlyKubectl() throws IOException {

@@ -39,11 +39,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Certificates of an `Ensemble`: from the operator's own authority and from cert-manager.
+/// Certificates of an `Ensemble`: from the operator's own CA and from cert-manager.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleCertificatesTest extends OperatorOnMockServer {
 
-    /// Members of a new ensemble use TLS among each other; a spec may say otherwise.
+    /// Members of a new ensemble use TLS among each other, unless the spec disables it.
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -106,7 +106,7 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
         await("the condition", () -> condition("TLSReady").equals("Unknown CertificatesUnknown"));
     }
 
-    /// Members made by an earlier release share their keys. They must be able to read them until
+    /// Members created by an earlier release share their keys. They must be able to read them until
     /// the last one has restarted.
     @Test
     void keysAreEncryptedOnceEveryMemberHasItsPassword() {
@@ -219,7 +219,7 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
                 .getItems();
     }
 
-    /// The mock server knows every resource, except those that this tells it to lack.
+    /// Makes the mock server, which otherwise knows every resource, report cert-manager as missing.
     private void certManagerIsAbsent(int times) {
         server.expect()
                 .get()
@@ -265,7 +265,7 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
                 certificates().getFirst().getMetadata().getUid());
     }
 
-    /// Returns names of the Secrets that members mount.
+    /// Returns the names of the Secrets that members mount.
     private List<String> secrets() {
         return Objects.requireNonNull(statefulSet())
                 .getSpec()

@@ -17,13 +17,13 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Map;
 
-/// Creates the objects of a formed ensemble on a mock API server: resource, pods and volume claims.
-/// Tests change them as controllers would.
+/// Creates the objects of a formed ensemble on a mock API server: resource, pods and PVCs. Tests
+/// change them as controllers would.
 public final class EnsembleFixture {
     public static final String NAMESPACE = "shop";
     public static final String NAME = "orders";
 
-    /// Operator's defaults for fields that a spec leaves out.
+    /// The operator's defaults for fields that a spec omits.
     public static final RenderContext.OperatorDefaults DEFAULTS =
             new RenderContext.OperatorDefaults("registry.test/server", "1", null, "");
 
@@ -82,7 +82,7 @@ public final class EnsembleFixture {
                 .create();
     }
 
-    /// Returns the volume claims of the members.
+    /// Returns the members' PVCs.
     List<PersistentVolumeClaim> claims() {
         return client.persistentVolumeClaims()
                 .inNamespace(NAMESPACE)
@@ -91,7 +91,7 @@ public final class EnsembleFixture {
                 .getItems();
     }
 
-    /// Returns the value of an annotation on each claim; empty where it is missing.
+    /// Returns the value of an annotation on each PVC; empty where it is missing.
     public List<String> claimAnnotations(String annotation) {
         return claims().stream()
                 .map(each -> each.getMetadata().getAnnotations().getOrDefault(annotation, ""))
@@ -105,7 +105,7 @@ public final class EnsembleFixture {
         });
     }
 
-    /// Ends a Job.
+    /// Marks a Job as finished.
     ///
     /// @param condition `Complete` or `SystemError`
     public static void endJob(KubernetesClient client, Job job, String condition) {

@@ -54,7 +54,7 @@ final class EnsembleMigrationTest extends OperatorOnMockServer {
 
     @Test
     void firstMemberMirrorsAndTheOthersFollowAfterTheCut() {
-        members.silent(true); // A mirror has no status of a member.
+        members.silent(true); // A mirror reports no member status.
         create(SPEC);
         await("a wait", () -> condition("Ready").equals("False Forming"));
         assertNull(statefulSet(), "nobody may form an ensemble without data");
@@ -200,7 +200,7 @@ final class EnsembleMigrationTest extends OperatorOnMockServer {
 
         migrate("second", "zk-0:2888:2181", "zk-1:2888:2181");
         await("the new mirror", () -> replicas() == 1);
-        // The pod of the first try is still there.
+        // The pod of the first attempt still exists.
         runControllers();
         await("its restart", () -> pod(0) == null);
         runControllers();

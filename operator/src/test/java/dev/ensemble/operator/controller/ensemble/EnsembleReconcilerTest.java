@@ -46,7 +46,7 @@ import java.util.concurrent.TimeUnit;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleReconcilerTest extends OperatorOnMockServer {
 
-    /// Members may refuse a configuration that the operator accepts, for example members of an
+    /// Members may reject a configuration that the operator accepts, for example members of an
     /// earlier release. A later edit must still reach them.
     @Test
     void reloadableConfigurationRestartsNoMember() {
@@ -192,7 +192,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
                 .getResourceVersion();
     }
 
-    /// Includes certificates between the members, which the operator watches over.
+    /// Includes the members' peer certificates, which the operator monitors.
     @Test
     void idleEnsembleCostsAtMostOneRequestAMinute() throws InterruptedException {
         stop();
@@ -201,7 +201,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
         await("steady", () -> status() != null && status().operation() == null);
         String file = zooCfg();
-        members.readConfigFrom(() -> file); // Without a request of the test for each look.
+        members.readConfigFrom(() -> file); // Keeps the test's own reads out of the count.
         members.awaitLooks();
         int before = server.getRequestCount();
         int minutes = 65; // With one full read, which is due each hour.
@@ -214,7 +214,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         assertTrue(requests > 0, "caches alone may be out of date");
     }
 
-    /// The StatefulSet controller by itself waits up to a quarter of an hour until it tries again.
+    /// On its own, the StatefulSet controller waits up to 15 minutes before it retries.
     @Test
     void podsRefusedByAQuotaAreTriedAgain() {
         create("replicas: 3");
@@ -321,7 +321,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         assertEquals(revision, revision(statefulSet()));
     }
 
-    /// A remaining metric would report the lost quorum of a deleted ensemble for ever.
+    /// A leftover metric would report the lost quorum of a deleted ensemble forever.
     @Test
     void metricsOfADeletedEnsembleAreRemoved() {
         createAndAwaitReady("replicas: 3");
@@ -431,7 +431,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
                         .getData());
     }
 
-    /// Such an error says nothing about the ensemble and usually ends before the next attempt.
+    /// Such an error implies nothing about the ensemble and usually clears before the next attempt.
     @Test
     void busyApiServerIsATransientProblem() {
         for (int code : new int[] {429, 500, 503}) {

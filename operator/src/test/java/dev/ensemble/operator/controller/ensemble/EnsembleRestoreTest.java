@@ -84,9 +84,9 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         }
     }
 
-    /// Deletes the Ensemble, and with it what Kubernetes would collect. The operator stands still
-    /// meanwhile: a reconciliation that had read the Ensemble before would create its objects
-    /// again.
+    /// Deletes the Ensemble, and with it what Kubernetes would garbage-collect. The operator is
+    /// stopped meanwhile, because a reconciliation that had already read the Ensemble would
+    /// recreate its objects.
     private void deleteAllButTheVolumes() {
         stop();
         client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).delete();
@@ -311,7 +311,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
                 List.of(), client.batch().v1().jobs().inNamespace(NAMESPACE).list().getItems());
     }
 
-    /// Whoever may edit volume claims could otherwise have requests signed for another ensemble.
+    /// Anyone who may edit PVCs could otherwise have requests signed for another ensemble.
     @Test
     void idOfAnotherEnsembleIsRefused() {
         createAndAwaitReady("replicas: 3");
@@ -336,8 +336,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         createAndAwaitReady("replicas: 3");
         await("the record", () -> annotation(claim(0), Labels.BOOTSTRAPPED) != null);
         String revision = revision(statefulSet());
-        patchSpec("{replicas: 3, storage: {snapshots: {size: 1Gi}}}"); // The mock server does not
-        // check CEL rules.
+        patchSpec("{replicas: 3, storage: {snapshots: {size: 1Gi}}}"); // The mock ignores CEL.
         await("the refusal", () -> condition("SpecValid").equals("False Invalid"));
         assertEquals(revision, revision(statefulSet()));
         deleteAllButTheVolumes();

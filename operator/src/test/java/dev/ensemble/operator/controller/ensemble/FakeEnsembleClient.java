@@ -41,7 +41,7 @@ final class FakeEnsembleClient implements EnsembleClient {
         configText = text;
     }
 
-    /// Keeps the configuration that is in force now and refuses later ones.
+    /// Keeps the active configuration and rejects later ones.
     ///
     /// @param why reason that members report; null to load new configurations again
     synchronized void refuseConfig(@Nullable String why) {
@@ -59,7 +59,6 @@ final class FakeEnsembleClient implements EnsembleClient {
         return new ZooCfg(lines).hash();
     }
 
-    /// Sets the number of voters.
     synchronized void voters(int number) {
         voters = number;
     }
@@ -76,8 +75,8 @@ final class FakeEnsembleClient implements EnsembleClient {
         leader = myid;
     }
 
-    /// Waits until a reconciliation that began after this call asks the members. The first one that
-    /// asks may have begun before.
+    /// Waits until a reconciliation that started after this call queries the members. The first one
+    /// that queries them may have started earlier.
     synchronized void awaitLooks() throws InterruptedException {
         for (int last = looks + 2; looks < last; ) {
             wait();

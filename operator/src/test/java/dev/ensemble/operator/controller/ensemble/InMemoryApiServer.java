@@ -32,11 +32,11 @@ import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// API server in memory for an operator in a process of its own. Knows lists, watches, patches and
-/// server-side apply of all kinds of objects, and neither validation nor defaults.
+/// In-memory API server for an operator in a separate process. Supports lists, watches, patches and
+/// server-side apply for all kinds of objects, but neither validation nor defaults.
 ///
-/// Server-side apply replaces each field below the top level as a whole, which is right as long as
-/// the operator is the only one that writes it.
+/// Server-side apply replaces each field below the top level as a whole, which is correct as long
+/// as the operator is its only writer.
 final class InMemoryApiServer implements AutoCloseable {
     private static final Pattern PATH =
             Pattern.compile(
@@ -121,12 +121,12 @@ final class InMemoryApiServer implements AutoCloseable {
                 .formatted(server.getPort());
     }
 
-    /// Answers all requests with 429 until it is called with false.
+    /// Rejects all requests with 429 until it is called with false.
     synchronized void busy(boolean is) {
         busy = is;
     }
 
-    /// Returns the number of requests that were answered with 429.
+    /// Returns the number of requests that were rejected with 429.
     synchronized int refusals() {
         return refusals;
     }

@@ -29,12 +29,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Benchmark of one operator process with many ensembles at rest: memory, processor time and
-/// requests to the API server.
+/// Benchmarks one operator process with many idle ensembles: memory, CPU time and requests to the
+/// API server.
 ///
 /// Not part of the build; `docs/dev/testing.md` has the command. The system properties `ensembles`,
 /// `minutes` and `megabytes` set its size. API server and members are simulated in this process.
-/// Members answer on port 8080 of addresses in 127.0.0.0/8, so that port must be free.
+/// Members listen on port 8080 of addresses in 127.0.0.0/8, so that port must be free.
 final class ManyEnsemblesBenchmark {
     private static final int MEMBERS = 3;
     private static final int ADMIN_PORT = 8080;
@@ -73,7 +73,7 @@ final class ManyEnsemblesBenchmark {
                             .put("kind", "Ensemble");
             ensemble.putObject("metadata").put("name", "orders").put("namespace", namespace(i));
             ObjectNode spec = ensemble.putObject("spec").put("replicas", MEMBERS);
-            // Certificates take minutes of processor time, once, and no memory afterwards.
+            // Certificates take minutes of CPU time, once, and no memory afterwards.
             spec.putObject("tls").putObject("peer").put("mode", "Disabled");
             api.write(ENSEMBLES, ensemble);
         }
@@ -194,7 +194,7 @@ final class ManyEnsemblesBenchmark {
         return ready;
     }
 
-    /// Answers as the member whose pod has the address that was asked.
+    /// Responds as the member whose pod has the requested address.
     private void answer(HttpExchange exchange) throws IOException {
         String host = exchange.getRequestHeaders().getFirst("Host").replaceAll(":.*", "");
         String[] address = host.split("\\.", -1);

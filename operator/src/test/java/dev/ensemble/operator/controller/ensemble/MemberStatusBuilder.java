@@ -61,7 +61,7 @@ public final class MemberStatusBuilder {
                         .toList());
     }
 
-    /// Sets the release and the hash of the configuration in force.
+    /// Sets the release and the hash of the active configuration.
     MemberStatusBuilder version(String release, String hash) {
         version = release;
         configHash = hash;

@@ -51,7 +51,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// Runs [EnsembleReconciler] against Fabric8's mock API server. The mock has no controllers, so the
-/// tests create pods and claims themselves. [ApplyingDispatcher] adds server-side apply.
+/// tests create pods and PVCs themselves. [ApplyingDispatcher] adds server-side apply.
 public abstract class OperatorOnMockServer {
     static final String NAMESPACE = "shop";
     static final String NAME = "orders";
@@ -137,9 +137,11 @@ public abstract class OperatorOnMockServer {
                                 .withCloseClientOnStop(false)
                                 .checkingCRDAndValidateLocalModel(false)
 
-                                // A reconciliation that still ran would write to what comes next.
+                                // A reconciliation that kept running would interfere with whatever
+                                // runs next.
                                 .withReconciliationTerminationTimeout(Duration.ofMinutes(5)));
-        // Without growing pauses: a write of the test may conflict with the operator's many times.
+        // No growing backoff, because the test's writes may conflict with the operator's many
+        // times.
         operator.register(
                 reconciler,
                 overrider ->
@@ -166,9 +168,9 @@ public abstract class OperatorOnMockServer {
         }
     }
 
-    /// Waits for what the operator does after some time, and moves its clock at each look. Moved
-    /// once, the clock could be read by a reconciliation that had begun before, which would then
-    /// wait that time again.
+    /// Waits for a delayed action of the operator, advancing its clock at each poll. If the clock
+    /// were advanced only once, a reconciliation that had started earlier could read it and wait
+    /// the whole delay again.
     void awaitInTime(String what, Duration step, BooleanSupplier met) {
         await(
                 what,
@@ -216,7 +218,7 @@ public abstract class OperatorOnMockServer {
         return client().apps().statefulSets().inNamespace(NAMESPACE).withName(NAME).get();
     }
 
-    /// Does the work of the StatefulSet controller: creates missing pods and claims.
+    /// Does the work of the StatefulSet controller: creates missing pods and PVCs.
     void runControllers() {
         StatefulSet set = Objects.requireNonNull(statefulSet());
         for (int i = 0; i < set.getSpec().getReplicas(); i++) {
@@ -252,7 +254,7 @@ public abstract class OperatorOnMockServer {
                         }));
     }
 
-    /// Repeats an update until no concurrent write of the operator conflicts with it.
+    /// Retries an update until no concurrent write of the operator conflicts with it.
     ///
     /// @param edit reads the object and updates it
     static void retryOnConflict(Runnable edit) {

@@ -21,8 +21,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/// Wrong planners for [SimulationTest]: most change the facts before the real planner decides, some
-/// choose a step of their own.
+/// Faulty planners for [SimulationTest]: most change the facts before the real planner decides,
+/// some choose a step of their own.
 final class PlannerMutations {
     private PlannerMutations() {}
 

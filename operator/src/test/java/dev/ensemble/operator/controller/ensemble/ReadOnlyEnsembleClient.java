@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
-/// Members that report their status and refuse all other requests.
+/// Members that report their status and reject all other requests.
 public interface ReadOnlyEnsembleClient extends EnsembleClient {
-    /// Returns one answer for each member.
+    /// Returns one result for each member.
     ///
     /// @param says status of the member with this myid
     static Map<Integer, StatusAnswer> answers(

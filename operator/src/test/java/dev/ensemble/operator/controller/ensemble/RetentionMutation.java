@@ -10,9 +10,10 @@ import java.util.List;
 
 /// Deliberate faults in how the operator reads deletions, for [SimulationTest].
 enum RetentionMutation {
-    /// Deletes the PVCs if `whenDeleted` was `Delete` when it last looked, as owner references do.
+    /// Deletes the PVCs if `whenDeleted` was `Delete` when it was last read, as owner references
+    /// do.
     DECIDES_BY_EARLIER_SPEC("safety 22: deleted in spite of Retain"),
-    /// Takes `--cascade=orphan` for an ordinary deletion.
+    /// Mistakes `--cascade=orphan` for an ordinary deletion.
     IGNORES_ORPHANING("safety 22: orphan deleted"),
     /// Leaves it to the StatefulSet controller to remove the owners of PVCs.
     KEEPS_OWNERS_OF_CLAIMS("safety 22: the garbage collector deletes"),

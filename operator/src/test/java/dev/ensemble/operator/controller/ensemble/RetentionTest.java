@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// The requests that carry out `spec.storage.retention.whenDeleted`. [SimulationTest] tries the
-/// orders of events.
+/// The requests that implement `spec.storage.retention.whenDeleted`. [SimulationTest] covers the
+/// orderings of events.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RetentionTest extends OperatorOnMockServer {
     private static final String DELETE =
@@ -54,7 +54,7 @@ final class RetentionTest extends OperatorOnMockServer {
                 List.of("id"), new EnsembleFixture(client).claimAnnotations(Labels.ENSEMBLE_ID));
     }
 
-    /// If the operator deleted such a pod, its controller would create it again and again.
+    /// If the operator deleted such a pod, its controller would keep recreating it.
     @Test
     void podOfAnotherWorkloadWithTheSameLabelsIsNeitherAwaitedNorDeleted() {
         Pod other =

@@ -118,7 +118,7 @@ final class SimulatedBackup extends SimulatedWorkflow<EnsembleBackupStatus, Ense
     public RequestOutcome permitBackup(URI member, Audience audience, String sha256, int seconds) {
         int myid = SimulatedEnsemble.myid(member);
         assertEquals(HASH, sha256);
-        // A deposed leader that was the only voter cannot be told from one that still leads.
+        // A deposed leader that was the only voter is indistinguishable from one that still leads.
         assertTrue(
                 servers.voters().size() == 1
                         || (servers.isUpToDate(myid) && myid != servers.leader()),

@@ -253,7 +253,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     private String now = "2026-01-01T00:00:00Z";
 
-    /// True once the cluster causes no more faults.
+    /// True once the cluster injects no more faults.
     private boolean calm;
 
     private int crashAtWrite = -1;
@@ -271,11 +271,11 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     /// How the Ensemble is being deleted; null if it is not.
     private @Nullable DeletionPropagation deletion;
 
-    /// Whether the data is being deleted, as a person has asked.
+    /// Whether the data is being deleted at a user's request.
     private boolean deletingData;
 
-    /// Whether only the caches are stale, as in a real cluster. No operator could follow a deletion
-    /// by reads that show any earlier state.
+    /// Whether only the caches are stale, as in a real cluster. No operator could track a deletion
+    /// with reads that may show any earlier state.
     boolean consistentReads;
 
     // What a faulty operator reads instead.
@@ -416,7 +416,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         }
     }
 
-    /// Deletes a claim of one member, unless another member's data is missing too.
+    /// Deletes a PVC of one member, unless another member's data is missing too.
     void loseVolume(int ordinal, VolumeKind kind) {
         ClaimState claim = claims.get(claim(kind, ordinal));
         if (claim != null && servers.mayLoseDisk(ordinal + 1) && areOtherVolumesKept(ordinal)) {
@@ -898,7 +898,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 Objects.requireNonNull(TlsStage.parse(stage)).peers());
     }
 
-    /// Checks the claim that every member has loaded this configuration.
+    /// Verifies that every member has really loaded this configuration.
     void checkLoaded(ConfigMap wanted) {
         String hash = started(wanted).hash();
         pods.forEach((ordinal, pod) ->
@@ -1442,7 +1442,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     /// A voter may lose its data only while a quorum of the others has all of it and keeps it. No
-    /// other voter may be out of sync, unless a person has marked both disks as bad.
+    /// other voter may be out of sync, unless a user has marked both disks as bad.
     private void checkMayLoseData(int ordinal) {
         int myid = ordinal + 1;
         if (!servers.voters().contains(myid)) {

@@ -53,8 +53,8 @@ final class SimulatedEnsemble implements EnsembleClient {
     /// Configuration that a process has loaded.
     ///
     /// @param restartHash hash of the settings that need a restart
-    /// @param live settings that are reloaded at run time
-    /// @param hash hash of the configuration in force
+    /// @param live settings that are reloaded at runtime
+    /// @param hash hash of the active configuration
     /// @param peerTls how the member connects to other members
     record LoadedConfig(String restartHash, String live, String hash, TlsStage.Side peerTls) {}
 
@@ -211,7 +211,7 @@ final class SimulatedEnsemble implements EnsembleClient {
     }
 
     /// Does what `--recovery` does when a member starts: the chosen member becomes the only voter,
-    /// and every other one gives up its data.
+    /// and every other one discards its data.
     void recover(int myid, Disk disk, @Nullable RecoveryDecision decision) {
         String id = decision == null ? "" : decision.id();
         assertTrue(id.compareTo(disk.restoredFor) >= 0, "starts before the restore is recorded");
@@ -272,7 +272,7 @@ final class SimulatedEnsemble implements EnsembleClient {
     }
 
     /// Returns whether two members can connect: one of them dials in a way that the other accepts,
-    /// and they trust the same authority.
+    /// and they trust the same CA.
     private static boolean canConnect(TlsStage.Side one, TlsStage.Side other) {
         boolean near = Math.abs(one.mode().level() - other.mode().level()) <= 1;
         boolean speaks =
@@ -289,7 +289,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         }
     }
 
-    /// Lets a mirror take ZooKeeper's place, as the only voter. {@return whether it did}
+    /// Makes a mirror replace ZooKeeper, as the only voter. Returns whether it did.
     boolean cut(int myid) {
         Server server = running.get(myid);
         if (server == null || !server.isMirror() || formed) {
@@ -318,7 +318,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         }
     }
 
-    /// Ends a leadership. The old leader claims for a few turns that it still leads.
+    /// Deposes a leader. It claims for a few more turns that it still leads.
     private void depose(int myid) {
         deposed = myid;
         deposedEpoch = epoch;
@@ -432,7 +432,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         return next;
     }
 
-    /// Returns members that the change adds as voters, or as observers.
+    /// Returns the members that the change adds as voters, or as observers.
     private static Set<Integer> joining(MembershipChange change, boolean votes) {
         Set<Integer> joining = new TreeSet<>();
         change.add()
@@ -491,7 +491,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         leader = best;
         epoch++;
         if (pending != null && random.nextBoolean()) {
-            pending = null; // The change was on no log of the electing quorum.
+            pending = null; // The change was in no log of the electing quorum.
         }
         server(best).syncTurns = 0;
     }

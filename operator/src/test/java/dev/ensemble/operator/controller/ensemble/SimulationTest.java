@@ -69,20 +69,20 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /// Simulates many random histories of one ensemble with the operator's own code, from reading the
-/// cluster to writing it. Pods fail, volumes are lost, members fall behind or do not answer, a
+/// cluster to writing it. Pods fail, volumes are lost, members fall behind or do not respond, a
 /// former leader claims to lead, images are broken, nodes are full, reads are stale, the spec
 /// changes, and the operator crashes at any write. Each write is checked against invariants. When
 /// the faults stop, the cluster must reach the state in the spec. Other histories delete the
-/// Ensemble and its StatefulSets, and create it again. The controllers of migrations, recoveries,
-/// backups and znodes run beside the Ensemble's, each in a [SimulatedWorkflow].
+/// Ensemble and its StatefulSets, and recreate it. The controllers of migrations, recoveries,
+/// backups and znodes run alongside the Ensemble's, each in a [SimulatedWorkflow].
 ///
 /// Start at `History`. [SimulatedCluster] and [SimulatedEnsemble] contain the invariants.
 final class SimulationTest {
     /// Number of histories in a normal build, in which every mutation must be detected.
     private static final int USUAL_HISTORIES = 75;
 
-    /// Histories that detect a mutation which the first ones do not detect. After a change of the
-    /// simulation it may be another one: then the test searches, and prints what belongs here.
+    /// Seeds that detect the mutations which the first histories miss. If a change to the
+    /// simulation invalidates one, the test searches for another and prints it.
     private static final Map<Mutation, Long> DETECTING_SEEDS =
             Map.ofEntries(
                     Map.entry(Mutation.TRUSTS_UNCONFIRMED_LEADERS, 27L),
@@ -206,7 +206,7 @@ final class SimulationTest {
         DOES_NOT_WAIT_FOR_TLS_STAGE,
         /// Restarts members for settings that they reload at run time.
         RESTARTS_FOR_LIVE_KEYS,
-        /// Removes observers' pods before the committed configuration lost them.
+        /// Removes observers' pods before they have left the committed configuration.
         REMOVES_OBSERVER_PODS_FIRST,
         /// Replaces the volumes of a voter without waiting for the other voters.
         REPLACES_VOLUMES_AT_ONCE,
@@ -286,7 +286,7 @@ final class SimulationTest {
         assertEquals(List.of(), broken.stream().limit(2).toList(), broken.size() + " histories");
     }
 
-    /// With every volume lost, the ensemble must wait for a person instead of forming again without
+    /// With every volume lost, the ensemble must wait for a user instead of forming again without
     /// data.
     @Test
     void anEnsembleNeverFormsAgainAfterLosingAllVolumes() {
@@ -338,8 +338,8 @@ final class SimulationTest {
         private final List<SimulatedWorkflow<?, ?>> workflows = new ArrayList<>();
         private Dependencies tools;
 
-        /// Defaults of the operator's release. A new release must restart nobody, so the pod
-        /// template may depend on image and TLS only.
+        /// Defaults of the operator's release. A new release must restart no member, so the pod
+        /// template may depend only on image and TLS.
         private PodDefaults pods;
 
         private int replicas;
@@ -536,7 +536,7 @@ final class SimulationTest {
             edit();
         }
 
-        /// Does what people do to an ensemble, several things before the operator sees the first.
+        /// Does what users do to an ensemble, several things before the operator sees the first.
         private void randomDeletion() {
             do {
                 if (cluster.resource == null) {
@@ -625,7 +625,7 @@ final class SimulationTest {
             }
             assertEquals("", missing, "it does not arrive");
             assertEquals(1, servers.formations(), "it formed once");
-            workflows.clear(); // A tenant's request is repeated after each change of the Ensemble.
+            workflows.clear(); // A tenant's request is resent after each change of the Ensemble.
 
             cluster.crashAtWrite(-1);
             turn();

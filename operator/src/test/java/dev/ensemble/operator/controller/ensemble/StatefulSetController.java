@@ -7,10 +7,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.function.BiFunction;
 
-/// Does the work of the StatefulSet controller on an [InMemoryApiServer]: creates missing claims
-/// and ready pods.
+/// Does the work of the StatefulSet controller on an [InMemoryApiServer]: creates missing PVCs and
+/// ready pods.
 ///
-/// @param address gives the IP address of a pod, by its namespace and ordinal
+/// @param address returns the IP address of a pod, by its namespace and ordinal
 record StatefulSetController(BiFunction<String, Integer, String> address) {
     void control(InMemoryApiServer api, ObjectNode object) {
         JsonNode spec = object.path("spec");

@@ -44,7 +44,7 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
         return String.join(" ", pod(job).getContainers().getFirst().getArgs());
     }
 
-    /// Lets a Job end.
+    /// Marks a Job as finished.
     ///
     /// @param condition `Complete` or `Failed`
     /// @param message termination message of its pod
@@ -85,7 +85,7 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
                         .orElse("");
     }
 
-    /// The first claim has the later transactions of an earlier epoch, so ZooKeeper would elect the
+    /// The first PVC has the later transactions of an earlier epoch, so ZooKeeper would elect the
     /// other server.
     @Test
     void newestServerIsImported() {
@@ -192,7 +192,7 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
         await("the Job", () -> job("orders-import-1") != null);
     }
 
-    /// Argo CD, for example, starts servers again that were scaled to zero by hand.
+    /// Argo CD, for example, restarts servers that were scaled to zero manually.
     @Test
     void dataThatWereReadBeforeAServerRanAgainAreNotUsed() {
         String report = "{\"currentEpoch\": 5, \"acceptedEpoch\": 5, \"lastZxid\": \"0x%s\"}";

@@ -55,7 +55,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// Runs [MigrationReconciler] against a mock API server and a mirror that records each cut.
+/// Runs [MigrationReconciler] against a mock API server and a mirror that records each cutover.
 @EnableKubernetesMockClient(
         https = false,
         crud = true,
@@ -138,7 +138,7 @@ final class MigrationReconcilerTest {
         client.resource(resource).update();
     }
 
-    /// Reconciles once and stores the status. {@return it}
+    /// Reconciles once, then stores and returns the status.
     private EnsembleMigrationStatus reconcile() {
         var control =
                 new MigrationReconciler(
@@ -227,7 +227,7 @@ final class MigrationReconcilerTest {
                         .toList());
     }
 
-    /// Without a quorum of ZooKeeper the mirror cannot know that it has everything.
+    /// Without a ZooKeeper quorum the mirror cannot know that it has everything.
     @Test
     void whoStopsZooKeeperTooEarlyIsToldToStartItAgain() {
         approve(planned());
@@ -316,7 +316,7 @@ final class MigrationReconcilerTest {
         assertEquals(List.of(), mirror.cuts);
     }
 
-    /// A mirror that was stopped in the middle of a cut would finish it at its next start.
+    /// A mirror that was stopped during a cutover would finish it at its next start.
     @Test
     void deletionWaitsForTheOutcomeOfACut() {
         approve(planned());
@@ -394,7 +394,7 @@ final class MigrationReconcilerTest {
                 .createOr(NonDeletingOperation::update);
     }
 
-    /// Returns the names that lead to members, with their addresses.
+    /// Returns the names that resolve to members, with their addresses.
     private List<String> oldNames() {
         return client
                 .discovery()
@@ -410,8 +410,8 @@ final class MigrationReconcilerTest {
                 .toList();
     }
 
-    /// ZooKeeper's servers find each other by these names, so they lead elsewhere only while none
-    /// runs.
+    /// ZooKeeper's servers find each other by these names, so the names are redirected only while
+    /// no server runs.
     @Test
     void namesOfStoppedZooKeeperPodsLeadToTheMembers() {
         createEnsemble("bootstrap: {fromMigration: true}");

@@ -169,7 +169,7 @@ final class RecoveryReconcilerTest {
         String decision = "20260131T120000Z.1234,1,0x400000007";
         assertEquals(decision, decided.decision());
         assertEquals(List.of("", "", ""), records());
-        // The decision stays the same, although the member no longer answers.
+        // The decision stays the same, although the member no longer responds.
         silent = true;
         assertNull(reconcile(hash, decided));
         assertEquals(List.of(decision, decision, decision), records());

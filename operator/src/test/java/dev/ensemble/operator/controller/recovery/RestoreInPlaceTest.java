@@ -88,7 +88,7 @@ final class RestoreInPlaceTest {
 
     private long zxid = 7;
 
-    /// All members answer, and member 1 leads.
+    /// All members respond, and member 1 leads.
     private final ReadOnlyEnsembleClient members =
             asked -> {
                 zxid++;
@@ -151,7 +151,7 @@ final class RestoreInPlaceTest {
                 .create();
     }
 
-    /// Sets the node for which the scheduler created a claim's volume.
+    /// Sets the node for which the scheduler created a PVC's volume.
     private void setSelectedNode(String claim, String node) {
         client.persistentVolumeClaims()
                 .inNamespace(NAMESPACE)
@@ -164,7 +164,7 @@ final class RestoreInPlaceTest {
                                 .build());
     }
 
-    /// Refuses to show PersistentVolumes, as for an operator that watches single namespaces.
+    /// Denies reading PersistentVolumes, as for an operator that watches individual namespaces.
     private void forbidReadingVolumes() {
         for (String volume :
                 List.of("of-backups", "of-data-orders-0", "of-data-orders-1", "of-data-orders-2")) {
@@ -260,7 +260,7 @@ final class RestoreInPlaceTest {
         client.resource(resource).update();
     }
 
-    /// Ends the Job if it is running.
+    /// Finishes the Job if it is running.
     ///
     /// @return whether it was running
     private boolean jobEnds(String condition) {
@@ -288,7 +288,7 @@ final class RestoreInPlaceTest {
         }
     }
 
-    /// Lets the operator's next write of this kind fail, as if the operator had crashed before it.
+    /// Makes the operator's next write of this kind fail, as if the operator had crashed before it.
     private void failNextWrite(String end) {
         String path =
                 end.equals("job")

@@ -63,8 +63,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Runs [ZnodeReconciler] against a mock API server and members that record what they are asked
-/// for.
+/// Runs [ZnodeReconciler] against a mock API server and members that record their requests.
 @EnableKubernetesMockClient(
         https = false,
         crud = true,
@@ -84,7 +83,6 @@ final class ZnodeReconcilerTest {
     private final ManualClock clock = new ManualClock();
     private @Nullable ZnodeReconciler reconciler;
 
-    /// A clock that the test moves.
     private static final class ManualClock extends Clock {
         private Instant now = Instant.parse("2026-01-31T12:00:00Z");
 
@@ -445,7 +443,8 @@ final class ZnodeReconcilerTest {
         assertDeletionKeepsTheData();
         assertEquals(List.of("search.solr:revoked"), lastDigests());
 
-        // Nor with a new resource of the same name, in a namespace that is no longer selected.
+        // Nor can a new resource of the same name delete it, in a namespace that is no longer
+        // selected.
         replaceEnsemble("{}");
         create(", \"reclaimPolicy\": \"Delete\"");
         assertEquals("NotAllowed", reconcile());
@@ -471,7 +470,8 @@ final class ZnodeReconcilerTest {
         assertEquals(List.of(), leader.deletions);
     }
 
-    /// An ensemble that will never lead again: a person changes the policy of the deleted resource.
+    /// The ensemble will never have a leader again, so a user changes the policy of the deleted
+    /// resource.
     @Test
     void theWaitEndsWhenThePolicyIsChanged() {
         createEnsemble("{\"namespaceSelector\": {}}");
