@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/// Lets the tests of ZooKeeper's own client run unchanged: they make their server through a
-/// connection factory that a system property names. This one starts a server of ours where theirs
-/// would listen, on a folder inside theirs, with the `zookeeper.*` properties of the moment as its
-/// configuration. Their server is made and registered as they expect, and serves nobody.
+/// Lets the tests of ZooKeeper's own client run unchanged: they create their server through a
+/// connection factory that a system property names. This factory starts an Ensemble server where
+/// theirs would listen, in a directory inside theirs, configured by the current `zookeeper.*`
+/// properties. Their server is created and registered as they expect, but serves no clients.
 ///
 /// Not part of the build: see `docs/dev/testing.md`.
 public final class EnsembleCnxnFactory extends ServerCnxnFactory {
@@ -58,7 +58,8 @@ public final class EnsembleCnxnFactory extends ServerCnxnFactory {
         text.append("maxSessionTimeout=").append(zks.getMaxSessionTimeout()).append('\n');
         text.append("maxClientCnxns=").append(Math.max(0, perHost)).append('\n');
         text.append("admin.enableServer=false\n");
-        // Those that drive the server's own removal of containers have none to drive here.
+        // A short interval, since tests that trigger container cleanup themselves cannot do so
+        // here.
         text.append("znode.container.checkIntervalMs=")
                 .append(System.getProperty("znode.container.checkIntervalMs", "100"))
                 .append('\n');
@@ -67,9 +68,9 @@ public final class EnsembleCnxnFactory extends ServerCnxnFactory {
             boolean ours =
                     name.startsWith("zookeeper.")
                             && !key.startsWith("admin.")
-                            && !key.startsWith("authProvider.") // Classes of the tests.
+                            && !key.startsWith("authProvider.") // These name test classes.
                             && !key.equals("serverCnxnFactory")
-                            && !key.startsWith("ssl.") // Of the clients in this process.
+                            && !key.startsWith("ssl.") // For this process's clients.
                             && !key.startsWith("client.");
             if (ours || name.equals("jute.maxbuffer") || name.equals("readonlymode.enabled")) {
                 text.append(key).append('=').append(System.getProperty(name)).append('\n');
@@ -95,7 +96,7 @@ public final class EnsembleCnxnFactory extends ServerCnxnFactory {
                     return;
                 }
             } catch (IOException e) {
-                // Not yet.
+                // Not listening yet.
             }
             Thread.sleep(20);
         }

@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Lets foreign test suites that start ZooKeeper by its main class start ours: the `zookeeper.*`
-/// properties of the command line go into the configuration, as they count there.
+/// Lets third-party test suites that start ZooKeeper by its main class start Ensemble instead. The
+/// `zookeeper.*` properties of the command line are copied into the configuration, since they are
+/// settings in ZooKeeper.
 ///
 /// Not part of the build: see `docs/dev/testing.md`.
 public final class QuorumPeerMain {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 
-/// Makes topics, adds partitions, writes and reads through a broker of Kafka 3.9 that keeps its
+/// Creates topics, adds partitions, writes and reads through a Kafka 3.9 broker that keeps its
 /// metadata in this server. `java KafkaLoad TOPICS`
 public class KafkaLoad {
     public static void main(String[] arguments) throws Exception {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// The location of a backup, on this host or in a bucket, with access to the other backups in the
-/// same folder.
+/// same directory.
 public sealed interface BackupLocation extends Closeable
         permits FileBackupLocation, BucketBackupLocation {
     /// Suffix of backups. Retention only deletes files with this suffix.
@@ -32,13 +32,13 @@ public sealed interface BackupLocation extends Closeable
     /// Returns the content of the backup.
     InputStream open() throws IOException;
 
-    /// Returns the names of all backups in the same folder, including this one.
+    /// Returns the names of all backups in the same directory, including this one.
     List<String> names() throws IOException;
 
-    /// Returns the beginning of another backup in the same folder, at least its header.
+    /// Returns the beginning of another backup in the same directory, at least its header.
     InputStream openHeader(String name) throws IOException;
 
-    /// Deletes a backup in the same folder.
+    /// Deletes a backup in the same directory.
     void delete(String name) throws IOException;
 
     @Override

@@ -42,11 +42,11 @@ public final class BackupVerification {
                 new BufferedInputStream(from, 1 << 20), randomKey(), HeapCheck.ofThisProcess());
     }
 
-    /// Verifies a backup: restores it into a temporary folder, opens that as a member would, and
+    /// Verifies a backup: restores it into a temporary directory, opens that as a member would, and
     /// compares the result.
     ///
-    /// @param scratch where the temporary folder is created
-    /// @throws IOException if the restored data differ from what the backup claims
+    /// @param scratch where the temporary directory is created
+    /// @throws IOException if the restored data does not match the backup
     public static BackupFile.Header verify(Path file, Path scratch) throws IOException {
         Files.createDirectories(scratch);
         Path folder = Files.createTempDirectory(scratch, "trial.");
@@ -109,7 +109,7 @@ public final class BackupVerification {
         }
     }
 
-    /// Returns the report on a backup that the operator reads.
+    /// Returns the backup report that the operator reads.
     ///
     /// @param deleted names of older backups that were deleted
     /// @param stayed why older backups could not be deleted; null if there was no problem

@@ -17,7 +17,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 
-/// A backup that is an object in a bucket. Its folder is the key up to the last slash.
+/// A backup that is an object in a bucket. Its directory is the key up to the last slash.
 ///
 /// A backup is written and verified on this host, uploaded under a temporary key, and read back
 /// completely. Objects cannot be renamed, so the store then copies it to its key.
@@ -30,7 +30,7 @@ public final class BucketBackupLocation implements BackupLocation {
     private final @Nullable Path scratch;
     private @Nullable Path temporaryFolder;
 
-    /// @param scratch folder for the staging file; null: a temporary folder
+    /// @param scratch directory for the staging file; null: a temporary directory
     public BucketBackupLocation(Bucket bucket, String key, @Nullable Path scratch) {
         this.bucket = bucket;
         this.key = key;
@@ -87,7 +87,7 @@ public final class BucketBackupLocation implements BackupLocation {
         return isCopied;
     }
 
-    /// Reads an object back, and deletes it unless it has the content of the file.
+    /// Reads an object back, and deletes it if it does not match the file.
     private void compare(Path part, String to) throws IOException {
         String sent = sha256(Files.newInputStream(part));
         try {

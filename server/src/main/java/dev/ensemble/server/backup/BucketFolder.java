@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/// A folder of a ZooKeeper server that was copied into a bucket.
+/// A directory of a ZooKeeper server that was copied into a bucket.
 ///
-/// @param prefix how the keys of its files begin: empty, or ending with a slash
+/// @param prefix key prefix of its files: empty, or ending with a slash
 public record BucketFolder(Bucket bucket, String prefix) implements DataFolder {
     private record BucketFile(Bucket bucket, String key, long size) implements DataFile {
         @Override

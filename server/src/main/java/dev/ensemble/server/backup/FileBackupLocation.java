@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A backup that is a file in a local folder.
+/// A backup that is a file in a local directory.
 public record FileBackupLocation(Path file) implements BackupLocation {
     private Path folder() {
         Path folder = file.toAbsolutePath().getParent();
@@ -27,7 +27,7 @@ public record FileBackupLocation(Path file) implements BackupLocation {
 
     @Override
     public boolean exists() {
-        return !Files.notExists(file); // A file that cannot be accessed may exist.
+        return !Files.notExists(file); // An inaccessible file may exist.
     }
 
     /// Returns a name in the same directory, so that the file can be renamed. Deletes what an

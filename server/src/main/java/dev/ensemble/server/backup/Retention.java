@@ -15,14 +15,14 @@ import java.util.List;
 
 /// Deletes older backups of an ensemble once a new one is verified and stored.
 ///
-/// The new backup is the only one known to be good, so it always stays (safety rule 22). A backup
-/// with a later date shows a wrong clock, then or now. It is neither counted nor deleted.
+/// The new backup is the only one known to be good, so it is always kept (safety rule 22). A backup
+/// with a later date indicates a wrong clock, then or now. It is neither counted nor deleted.
 ///
 /// @param prefix only backups whose names begin with it are considered
 /// @param count number of backups to keep, including the new one; 0 for no limit
 /// @param hours maximum age of a backup; 0 for no limit
 public record Retention(String prefix, int count, int hours) {
-    /// @param problems why backups stay that a user would expect to be deleted
+    /// @param problems why backups were kept that a user would expect to be deleted
     public record Result(List<String> deleted, List<String> problems) {}
 
     private record Dated(String name, long timeMillis) {}

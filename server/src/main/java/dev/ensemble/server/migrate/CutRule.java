@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/// Decides which servers stop in which order, and whose data continues. Pure, and equal on all
+/// Decides which servers stop in which order, and whose data is kept. Pure, and the same on all
 /// hosts.
 ///
-/// The *deciders* are the voters with the lowest ids, just enough that the other voters are no
+/// The *deciders* are the voters with the lowest ids, just enough that the other voters are not a
 /// quorum. So once all deciders are stopped, ZooKeeper commits nothing more, and every quorum that
 /// it ever had contains a decider. The newest log among them therefore has every acknowledged
 /// write. The set is fixed and their logs no longer change, so only one host can find that it has
@@ -65,7 +65,7 @@ record CutRule(QuorumConfig ensemble) {
                         || others.stream().allMatch(each -> each.is(HostReport.State.ABORTING)));
     }
 
-    /// Returns the epoch of a host's export when going back. Equal logs get equal epochs, and newer
+    /// Returns the epoch of a host's export in a rollback. Equal logs get equal epochs, and newer
     /// logs later ones. So every quorum of ZooKeeper elects a server with all acknowledged writes,
     /// which sends a snapshot to those that differ.
     static long exportEpoch(HostReport own, Collection<HostReport> all) {
@@ -83,7 +83,7 @@ record CutRule(QuorumConfig ensemble) {
                 all.stream().mapToLong(HostReport::epoch).max().orElseThrow());
     }
 
-    /// Returns a hash of all that the rule depends on. Hosts ignore each other unless it is equal.
+    /// Returns a hash of all inputs of the rule. Hosts whose hashes differ ignore each other.
     int fingerprint() {
         var text = new StringBuilder();
         ensemble.members()
@@ -96,8 +96,8 @@ record CutRule(QuorumConfig ensemble) {
         return text.append(deciders()).toString().hashCode();
     }
 
-    /// Returns the id of the ZooKeeper session by which a host shows that it is ready. No server
-    /// creates ids this small.
+    /// Returns the id of the ZooKeeper session with which a host signals that it is ready. No
+    /// server creates ids this small.
     long readySession(int myid) {
         return ((fingerprint() << 8) | myid) & 0xffff_ffffL;
     }

@@ -50,9 +50,10 @@ final class DataCheck {
         return verifiedZxid;
     }
 
-    /// Rejects a tree that this member could not let grow beside the clients of the local server.
+    /// Rejects a tree that would have no room to grow in this member's heap, given the clients of
+    /// the local server.
     ///
-    /// @return a report of the heap that is needed
+    /// @return a report of the required heap
     static String requireCapacity(Config config, Tree tree) throws StartFailure {
         var clients =
                 ZooKeeperClients.ofLocalServer(config).withSessions(tree.sessionCount(), config);
@@ -113,9 +114,9 @@ final class DataCheck {
         return "ZooKeeper's files differ from the mirror; comparing again";
     }
 
-    /// Covers sessions, paths, data, ACLs and versions. Leaves out what differs between healthy
-    /// servers: `/zookeeper`, the root's data, and `pzxid`, which versions before 3.6 do not
-    /// restore exactly.
+    /// Covers sessions, paths, data, ACLs and versions. Omits what differs between healthy servers:
+    /// `/zookeeper`, the root's data, and `pzxid`, which versions before 3.6 do not restore
+    /// exactly.
     static long checksum(Tree tree) {
         long[] sum = {0};
         tree.forEachSession(session -> sum[0] += session.id());

@@ -39,7 +39,7 @@ final class Host {
     private volatile MigrationState state;
     private String lastLine = "";
 
-    /// Keeps other runs of the command away until the process exits.
+    /// Locks out other runs of the command until the process exits.
     private static final List<FileLock> LOCKS = new ArrayList<>();
 
     /// A condition that may read files and sockets.
@@ -103,7 +103,7 @@ final class Host {
                 .collect(Collectors.joining(", "));
     }
 
-    /// Runs a command of the user in a shell, and returns its exit code.
+    /// Runs a user-supplied command in a shell, and returns its exit code.
     int run(String command) throws IOException, InterruptedException {
         return new ProcessBuilder("/bin/sh", "-c", command).inheritIO().start().waitFor();
     }
@@ -124,8 +124,8 @@ final class Host {
         return ZooKeeperProcess.find(config.dataDir()) != null || isZooKeeperServing();
     }
 
-    /// Returns whether a process of ZooKeeper can only be one that a supervisor has started in
-    /// vain.
+    /// Returns whether any ZooKeeper process must be one that a supervisor has restarted and that
+    /// will fail to start.
     boolean isZooKeeperFailingToStart() throws IOException {
         return blocker().isBlocked() && !isZooKeeperServing();
     }
@@ -192,12 +192,12 @@ final class Host {
         return files;
     }
 
-    /// Enters a phase, and records how far ZooKeeper's files on this host certainly reach.
+    /// Enters a phase, and records the zxid that ZooKeeper's files on this host are known to reach.
     void enter(MigrationState.Phase phase, long zxid) throws IOException {
         enter(new MigrationState(phase, zxid));
     }
 
-    /// Returns a name in `dataLogDir` and, if that differs, in `dataDir`.
+    /// Returns the path with this name in `dataLogDir` and, if that differs, in `dataDir`.
     List<Path> directories(String name) {
         return Stream.of(config.dataLogDir(), config.dataDir())
                 .distinct()

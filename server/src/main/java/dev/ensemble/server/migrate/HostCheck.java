@@ -36,7 +36,8 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
     /// Reads ZooKeeper's configuration and the flags of its process.
     ///
     /// @param ownOptions the `-D` settings of this JVM
-    /// @param givenFlags flags to use in place of those of ZooKeeper's process; null to read these
+    /// @param givenFlags flags to use instead of those of ZooKeeper's process; null to read them
+    ///     from the process
     public static HostCheck run(
             Path file, Map<String, String> ownOptions, @Nullable String givenFlags)
             throws InvalidConfig, IOException, StartFailure {

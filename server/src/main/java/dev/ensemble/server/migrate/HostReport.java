@@ -2,7 +2,7 @@ package dev.ensemble.server.migrate;
 
 import java.util.Comparator;
 
-/// What a host tells the others once its server is stopped for good.
+/// What a host reports to the others once its server is permanently stopped.
 ///
 /// @param epoch the current epoch in that server's files
 /// @param zxid the end of its log

@@ -34,31 +34,31 @@ import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// Replaces the ZooKeeper server of this host, in step with the same command on the other hosts.
+/// Replaces the ZooKeeper server of this host, in coordination with the same command on the other
+/// hosts.
 ///
-/// 1. Each host mirrors ZooKeeper, verifies the copy, and shows by a session that it is ready.
-/// 2. Once all are, the deciders of [CutRule] stop their servers one by one. Their mirrors take
-///    over the client ports, and their [ReportPort]s tell where their logs end.
+/// 1. Each host mirrors ZooKeeper, verifies the copy, and signals with a session that it is ready.
+/// 2. Once all are ready, the deciders of [CutRule] stop their servers one by one. Their mirrors
+///    take over the client ports, and their [ReportPort]s report where their logs end.
 /// 3. The decider with the newest log completes its mirror from that log and becomes the first
 ///    member.
 /// 4. The other hosts stop their servers and join it with empty directories.
 ///
-/// Each phase is stored before it has an effect on others, so a new run continues after a crash at
-/// any point.
+/// Each phase is stored before it affects other hosts, so a new run resumes after a crash at any
+/// point.
 public final class Migration {
     private static final int READY_TIMEOUT_MILLIS = 15_000;
     private static final long ANNOUNCE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long QUICK_MILLIS = 50;
     private static final long SLOW_MILLIS = 1000;
 
-    /// How long hosts are asked in quick succession after a change. A running ZooKeeper server logs
-    /// each question.
+    /// How long hosts are polled rapidly after a change. A running ZooKeeper server logs each poll.
     private static final long QUICK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// How long ZooKeeper may be without a leader before the remaining deciders stop out of turn.
     private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// How long a mirror may be out of sync before the user is told.
+    /// How long a mirror may be out of sync before the user is notified.
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Host host;
@@ -82,7 +82,7 @@ public final class Migration {
         this.reports = new ReportPort(config);
     }
 
-    /// Migrates this host, or continues to, and returns the running member.
+    /// Migrates this host, or resumes its migration, and returns the running member.
     ///
     /// @param ownOptions the `-D` settings of this JVM
     /// @param stop a shell command that stops ZooKeeper
@@ -214,8 +214,8 @@ public final class Migration {
         }
     }
 
-    /// Returns all servers in the file. One without a client port in its line has the same as this
-    /// one, unless it shares this host.
+    /// Returns all servers in the file. A server whose line has no client port is assumed to use
+    /// the same port as this one, unless it shares this host.
     private List<MirrorSource> sources() {
         Endpoint own = config.clients().endpoint();
         var sources = new ArrayList<MirrorSource>();
@@ -305,7 +305,7 @@ public final class Migration {
                         .filter(each -> tree.session(rule.readySession(each)) == null)
                         .toList();
         if (!missing.isEmpty()) {
-            changedNanos = System.nanoTime(); // Looking at the own tree disturbs nobody.
+            changedNanos = System.nanoTime(); // Polling the local tree disturbs no other host.
             List<Integer> others = missing.stream().filter(each -> each != config.myid()).toList();
             if (!others.isEmpty()) {
                 host.say(
@@ -315,7 +315,7 @@ public final class Migration {
             }
             return false;
         }
-        // A host that is no decider comes after all of them.
+        // A host that is not a decider stops after all deciders.
         Map<Integer, HostReport> before = ask(rule.predecessors(config.myid(), leader(mirror)));
         List<Integer> running = notIn(before, HostReport.State.STOPPED);
         if (running.isEmpty() || hasCut(before)) {
@@ -389,7 +389,7 @@ public final class Migration {
                 .toList();
     }
 
-    /// Stops the server for good, and only then reports where its log ends.
+    /// Stops the server permanently, and only then reports where its log ends.
     private void stopZooKeeper(EmbeddedMirror mirror)
             throws IOException, InterruptedException, StartFailure {
         Host.Condition hasPorts = () -> mirror.hasClientPorts() && reports.open();
@@ -481,7 +481,7 @@ public final class Migration {
         return serve(null);
     }
 
-    /// Starts the member. The first one reports the cut until all others have joined.
+    /// Starts the member. The first member reports the cutover until all others have joined.
     private ServerNode serve(@Nullable InheritedClientPorts clients)
             throws IOException, StartFailure {
         if (MirrorStore.awaitsMembers(host.logDirectory())) {
@@ -515,7 +515,7 @@ public final class Migration {
                     "done. From now on start this member with: ensemble serve "
                             + config.file().path());
         } catch (IOException | InterruptedException _) {
-            // Only the progress messages end.
+            // This only stops the progress messages.
         }
     }
 }

@@ -37,11 +37,11 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/// Exchanges [HostReport]s over the election ports, which firewalls between the hosts allow, and
-/// which are free once a server has stopped. With `sslQuorum` it uses TLS.
+/// Exchanges [HostReport]s over the election ports, because firewalls between the hosts allow
+/// these, and they are free once a server has stopped. With `sslQuorum` it uses TLS.
 final class ReportPort implements Closeable {
-    /// Negative, so that every ZooKeeper version takes the request for one of an unknown protocol
-    /// and closes the connection at once.
+    /// Negative, so that every ZooKeeper version treats the request as an unknown protocol and
+    /// closes the connection at once.
     private static final long MAGIC = 0xe45e_4d49_4752_0001L;
 
     private static final int REQUEST_BYTES = 2 * Long.BYTES + Integer.BYTES;
@@ -66,7 +66,7 @@ final class ReportPort implements Closeable {
         }
     }
 
-    /// Sets the hosts that take part, which are at first those of the file. Hosts that disagree
+    /// Sets the participating hosts, which are initially those of the file. Hosts that disagree
     /// about them ignore each other.
     void limitTo(QuorumConfig taking) {
         hosts = taking;
@@ -130,7 +130,7 @@ final class ReportPort implements Closeable {
                 Socket accepted = port.accept();
                 Thread.ofVirtual().start(() -> answer(accepted));
             } catch (IOException _) {
-                // The port was closed, or the caller has gone.
+                // The port was closed, or the caller has disconnected.
             }
         }
     }
@@ -154,11 +154,11 @@ final class ReportPort implements Closeable {
                 out.flush();
             }
         } catch (IOException _) {
-            // The caller asks again.
+            // The caller retries.
         }
     }
 
-    /// Asks hosts for their present reports, which are never cached.
+    /// Asks hosts for their current reports, which are never cached.
     Map<Integer, HostReport> ask(Collection<Integer> asked) {
         var reports = new ConcurrentSkipListMap<Integer, HostReport>();
         try (ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -201,7 +201,8 @@ final class ReportPort implements Closeable {
     }
 
     /// Returns the other hosts on which `migrate --back` has neither passed its checks nor stopped
-    /// the member. A running member occupies the election port, so it answers for the command.
+    /// the member. A running member occupies the election port, so it replies on behalf of the
+    /// command.
     List<Integer> hostsNotReadyToReturn() {
         return hosts.members().values().stream()
                 .filter(each -> each.myid() != config.myid() && !isReadyToReturn(each, true))
@@ -223,7 +224,7 @@ final class ReportPort implements Closeable {
             out.flush();
             var buffered = new BufferedInputStream(socket.getInputStream());
             if (isClosedWithoutAnswer(buffered)) {
-                // A member of an earlier release cannot tell. One that is exiting closes the
+                // A member of an earlier release cannot report this. One that is exiting closes the
                 // connection too, but does not accept a second one.
                 return !isFirstAttempt || isReadyToReturn(host, false);
             }

@@ -32,16 +32,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// `ensemble migrate --back`: returns this host to ZooKeeper, in step with the same command on the
-/// other hosts.
+/// `ensemble migrate --back`: returns this host to ZooKeeper, in coordination with the same command
+/// on the other hosts.
 ///
-/// Before the cut ZooKeeper's own files are still right, and its server may start again. After it,
-/// each host stops its member and exports that member's whole log, with an epoch from
+/// Before the cutover ZooKeeper's own files are still current, and its server may restart. After
+/// it, each host stops its member and exports that member's whole log, with an epoch from
 /// [CutRule#exportEpoch]. No member is stopped before [RollbackCheck] has passed on all hosts.
 public final class Rollback {
     static final long POLL_MILLIS = 500;
 
-    /// How long the last report stays available for hosts that ask less often.
+    /// How long the last report stays available for hosts that poll less often.
     private static final long LINGER_MILLIS = 4 * POLL_MILLIS;
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
@@ -59,7 +59,7 @@ public final class Rollback {
         this.check = new RollbackCheck(host);
     }
 
-    /// Checks that this host can go back, prints its state and the plan, and changes nothing.
+    /// Checks that this host can roll back, prints its state and the plan, and changes nothing.
     public static void printPlan(Config config, PrintStream out)
             throws IOException, InterruptedException, StartFailure {
         var host = new Host(config, out);
@@ -67,9 +67,9 @@ public final class Rollback {
         out.println("plan      " + new RollbackCheck(host).run(Duration.ZERO).description());
     }
 
-    /// Goes back, or continues to.
+    /// Performs or resumes the rollback.
     ///
-    /// @param stop a shell command that stops the member; null if it is stopped already
+    /// @param stop a shell command that stops the member; null if it is already stopped
     /// @param start a shell command that starts ZooKeeper; null to leave that to the user
     public static void run(Config config, @Nullable String stop, @Nullable String start)
             throws IOException, InterruptedException, StartFailure {
@@ -112,7 +112,7 @@ public final class Rollback {
     private void stopMemberWhenAllAreReady(String stop, ReportPort reports)
             throws IOException, InterruptedException, StartFailure {
         try (var lock = new ReturnLock(config)) {
-            // The member holds the lock for a moment whenever another host asks it.
+            // The member holds the lock briefly whenever another host queries it.
             if (!Host.await(() -> lock.tryAcquire(reports.fingerprint()), HAND_OVER_TIMEOUT)) {
                 throw Host.failure("'ensemble migrate --back' is already running on this host");
             }
@@ -134,7 +134,7 @@ public final class Rollback {
             throws IOException, InterruptedException, StartFailure {
         if (stop != null && (host.phase() != Phase.NONE || check.exports())) {
             host.say("stopping Ensemble: " + stop);
-            int _ = host.run(stop); // It may fail because the member is stopped; the locks tell.
+            int _ = host.run(stop); // May fail if the member is already stopped; the locks decide.
         }
         if (!Host.await(
                 () -> host.isDataFree() && host.tryLock(),
@@ -165,7 +165,7 @@ public final class Rollback {
         boolean _ = reports.open();
         List<Integer> others =
                 rule.deciders().stream().filter(each -> each != config.myid()).toList();
-        // Twice, since a process that is being killed also closes a connection without an answer.
+        // Twice, since a process that is being killed also closes a connection without a reply.
         for (int confirmed = 0; confirmed < 2; ) {
             Collection<HostReport> now = reports.ask(others).values();
             if (now.stream().anyMatch(each -> each.is(HostReport.State.CUT))) {
@@ -230,7 +230,7 @@ public final class Rollback {
         Thread.sleep(config.membership().standalone() ? 0 : LINGER_MILLIS);
     }
 
-    /// Opens the data, and fails if it is damaged: no peer is running that could repair it.
+    /// Opens the data, and fails if it is corrupt: no peer is running that could repair it.
     private RecoveredData readMember() throws IOException {
         try (Store store =
                 Store.open(
@@ -296,7 +296,8 @@ public final class Rollback {
         try (Stream<Path> files = Files.walk(staging)) {
             files.forEach(each -> AtomicFile.copyOwner(config.dataDir(), each));
         }
-        // The directories stay, so that ZooKeeper is blocked at every moment and never finds none.
+        // The directories are kept, so that ZooKeeper is blocked at every moment and never finds
+        // them missing.
         for (Path directory : host.directories("version-2")) {
             moveFiles(directory, unusedName(directory, "before-migration"));
         }

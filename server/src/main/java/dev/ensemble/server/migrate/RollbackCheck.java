@@ -19,19 +19,19 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The preconditions of `ensemble migrate --back`. All of them are checked beside the running
-/// member, and checking changes nothing.
+/// The preconditions of `ensemble migrate --back`. All of them are checked while the member runs,
+/// and checking changes nothing.
 record RollbackCheck(Host host) {
     /// A running member may replace a file while it is being read.
     private static final int READ_ATTEMPTS = 3;
 
-    /// What going back would do.
+    /// What a rollback would do.
     ///
-    /// @param hosts those that take part
+    /// @param hosts the participating hosts
     /// @param awaitsOthers whether a member runs here that must not stop before they are ready
     record Plan(String description, QuorumConfig hosts, boolean awaitsOthers) {}
 
-    /// Returns whether going back exports a member's data, as opposed to resuming ZooKeeper's own.
+    /// Returns whether a rollback exports a member's data, as opposed to resuming ZooKeeper's own.
     boolean exports() throws IOException {
         return switch (host.phase()) {
             case NONE -> MirrorStore.isMember(host.logDirectory());
@@ -40,10 +40,9 @@ record RollbackCheck(Host host) {
         };
     }
 
-    /// Checks everything.
+    /// Checks all preconditions.
     ///
-    /// @param patience how long to wait for a host that does not answer, as while it stops its
-    ///   member
+    /// @param patience how long to wait for an unresponsive host, which may be stopping its member
     Plan run(Duration patience) throws IOException, InterruptedException, StartFailure {
         checkState();
         QuorumConfig declared = host.config().membership().declared();
@@ -63,7 +62,7 @@ record RollbackCheck(Host host) {
         Tree tree = readMember(isRunning);
         QuorumConfig returning = returning(tree.ensemble());
         requireSpace(tree);
-        // With this member stopped nothing is left to protect, and the others wait for its report.
+        // Once this member is stopped there is nothing to protect, and the others await its report.
         if (isRunning) {
             requireReachable(returning, patience);
         }
@@ -132,7 +131,7 @@ record RollbackCheck(Host host) {
         }
     }
 
-    /// Reads checkpoint and log, which also shows that this process has the heap for the export.
+    /// Reads checkpoint and log, which also shows that this process has enough heap for the export.
     private Tree readMember(boolean isRunning) throws IOException, StartFailure {
         long earlierEnd = -1;
         for (int attempt = 1; ; attempt++) {
@@ -165,10 +164,10 @@ record RollbackCheck(Host host) {
         }
     }
 
-    /// Returns the hosts that go back: the committed members, at the addresses of the file, which
+    /// Returns the hosts that roll back: the committed members, at the addresses of the file, which
     /// are those that ZooKeeper will use. The file may still list observers that were removed.
     ///
-    /// @throws StartFailure if ZooKeeper would start with other voters, or without a member
+    /// @throws StartFailure if ZooKeeper would start with different voters, or without a member
     QuorumConfig returning(QuorumConfig committed) throws StartFailure {
         Config.Membership membership = host.config().membership();
         QuorumConfig declared = membership.declared();
@@ -203,7 +202,8 @@ record RollbackCheck(Host host) {
         return declared.with(members, declared.groups());
     }
 
-    /// Hosts are not compared, since a host may have several names. A wrong one is not reached.
+    /// Host names are not compared, since a host may have several. A wrong one shows up as
+    /// unreachable.
     private static boolean hasPortsOf(QuorumConfig.Server declared, QuorumConfig committed) {
         QuorumConfig.Server other =
                 Objects.requireNonNull(committed.members().get(declared.myid()));

@@ -13,7 +13,7 @@ import java.security.SecureRandom;
 import java.util.List;
 
 /// Creates a member's data from all of ZooKeeper's files on this host. A standalone server always
-/// takes this way, and a server of an ensemble if its mirror has fallen behind.
+/// migrates this way, and a server of an ensemble does if its mirror has fallen behind.
 final class Takeover {
     private Takeover() {}
 

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /// The running ZooKeeper server that uses a `dataDir`, as Linux shows it in `/proc`.
 ///
 /// @param flags the options of its JVM, including those from the environment and from `@` files
-/// @param dataLogDir as this process can reach it
+/// @param dataLogDir as a path that this process can access
 public record ZooKeeperProcess(long pid, List<String> flags, Path dataLogDir) {
     private static final Set<String> MAIN_CLASSES =
             Set.of(
@@ -71,7 +71,7 @@ public record ZooKeeperProcess(long pid, List<String> flags, Path dataLogDir) {
         }
     }
 
-    /// Resolves a path as that process does, which may run in a container.
+    /// Resolves a path as that process does. It may run in a container.
     private static Path resolve(Path proc, String path) {
         return path.startsWith("/")
                 ? Path.of(proc + "/root" + path)
@@ -91,7 +91,7 @@ public record ZooKeeperProcess(long pid, List<String> flags, Path dataLogDir) {
                 .toList();
     }
 
-    /// Splits options at white space outside quotes, and removes the quotes.
+    /// Splits options at whitespace outside quotes, and removes the quotes.
     public static List<String> words(String text) {
         return Pattern.compile("(?:[^\\s\"']++|\"[^\"]*\"|'[^']*')++")
                 .matcher(text)

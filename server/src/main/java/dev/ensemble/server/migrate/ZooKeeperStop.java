@@ -7,16 +7,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// Stops the ZooKeeper server of this host with the user's command, and makes sure that it is gone.
+/// Stops the ZooKeeper server of this host with the user's command, and verifies that it has
+/// exited.
 record ZooKeeperStop(Host host, String command) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration TIMEOUT_AFTER_FAILURE = Duration.ofSeconds(3);
 
     /// Leaves the host in the phase `STOPPING`.
     ///
-    /// @param takePorts opens the server's ports, so that it cannot start again, and returns
-    ///   whether it has them all
-    /// @throws StartFailure if the server still runs, or runs again
+    /// @param takePorts binds the server's ports, so that it cannot restart, and returns whether it
+    ///     got them all
+    /// @throws StartFailure if the server is still running or has restarted
     void run(Host.Condition takePorts) throws IOException, InterruptedException, StartFailure {
         boolean isRepeated = host.phase().compareTo(MigrationState.Phase.STOPPING) >= 0;
         host.enter(MigrationState.Phase.STOPPING);

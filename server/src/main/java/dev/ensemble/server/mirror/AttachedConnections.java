@@ -17,15 +17,15 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
-/// The connections of a mirror's clients that have a session, with their unanswered writes. A
-/// session has one connection here, the latest.
+/// The connections of a mirror's clients that have a session, with their pending writes. A session
+/// has one connection here, the latest.
 ///
-/// A detached connection can write nothing more, and its unanswered writes are forgotten: the
-/// client knows only that it has lost the connection.
+/// A detached connection can no longer write, and its pending writes are forgotten: the client
+/// knows only that it has lost the connection.
 ///
-/// Not thread-safe, a part of [ForwardedRequests].
+/// Not thread-safe; a part of [ForwardedRequests].
 final class AttachedConnections {
-    /// @param cxid number under which the leader has got the write
+    /// @param cxid number under which the write was sent to the leader
     record PendingWrite(int cxid, Input.Write input) {}
 
     private static final class Attached {
@@ -34,8 +34,8 @@ final class AttachedConnections {
         private final int timeoutMillis;
         private final Deque<PendingWrite> pending = new ArrayDeque<>();
 
-        /// Whether the last write of the session came from a ZooKeeper server. Then the client may
-        /// have left this connection, and the mirror has not heard of that yet.
+        /// Whether the last write of the session came through a ZooKeeper server. If so, the client
+        /// may have abandoned this connection without the mirror noticing yet.
         private boolean isUsedElsewhere;
 
         private Attached(long connection, long session, int timeoutMillis) {
@@ -49,7 +49,7 @@ final class AttachedConnections {
     private final Map<Long, Attached> bySession = new HashMap<>();
     private final AtomicInteger pendingWrites = new AtomicInteger();
 
-    /// Returns the number of unanswered writes. Any thread.
+    /// Returns the number of pending writes. Any thread.
     int pendingWriteCount() {
         return pendingWrites.get();
     }
@@ -79,12 +79,12 @@ final class AttachedConnections {
         return attached.connection;
     }
 
-    /// Returns the detached connections that had unanswered writes.
+    /// Detaches and returns the connections that have pending writes.
     List<Long> detachWriting() {
         return detachAll(each -> !each.pending.isEmpty());
     }
 
-    /// Returns the detached connections whose clients may have left them.
+    /// Detaches and returns the connections whose clients may have abandoned them.
     List<Long> detachUsedElsewhere() {
         return detachAll(each -> each.isUsedElsewhere);
     }
@@ -118,14 +118,14 @@ final class AttachedConnections {
         return sessions;
     }
 
-    /// Returns the time-out that the client of a session has agreed on last, in ms; null if it is
-    /// not connected here.
+    /// Returns the timeout that the client of a session negotiated last, in ms; null if it is not
+    /// connected here.
     @Nullable Integer timeoutMillis(long session) {
         Attached attached = bySession.get(session);
         return attached == null ? null : attached.timeoutMillis;
     }
 
-    /// Returns the time-outs of all sessions, in ms.
+    /// Returns the timeouts of all sessions, in ms.
     Map<Long, Integer> timeouts() {
         var timeouts = new HashMap<Long, Integer>();
         bySession.forEach((session, each) -> timeouts.put(session, each.timeoutMillis));
@@ -142,14 +142,14 @@ final class AttachedConnections {
         var _ = pendingWrites.incrementAndGet();
     }
 
-    /// Returns all unanswered writes, those of each connection in order.
+    /// Returns all pending writes, those of each connection in order.
     List<PendingWrite> pending() {
         return byConnection.values().stream().flatMap(each -> each.pending.stream()).toList();
     }
 
-    /// Notes a committed transaction of a client.
+    /// Records a committed transaction of a client.
     ///
-    /// @return the write that has become this transaction; null if it is none of these
+    /// @return the pending write that has become this transaction; null if there is none
     Input.@Nullable Write committed(MirroredTxn txn) {
         Attached attached = bySession.get(txn.session());
         if (attached == null) {
@@ -167,7 +167,7 @@ final class AttachedConnections {
                 return next.input();
             }
         }
-        // Clients number their requests from 1 on. ZooKeeper's own transactions have the number 0.
+        // Clients number their requests from 1. ZooKeeper's own transactions have the number 0.
         if (txn.cxid() > 0) {
             attached.isUsedElsewhere = true;
         }

@@ -3,11 +3,11 @@ package dev.ensemble.server.mirror;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Steps of a cut, in order. The log names each one when it is done, so it shows how far a cut came
-/// that was refused or interrupted, and which step took long.
+/// Steps of a cutover, in order. Each one is logged when it is done, so the log shows how far a
+/// rejected or interrupted cutover got, and which step was slow.
 ///
-/// Up to [#CAUGHT_UP] nothing has changed, and a mirror that is started again continues. From
-/// [#SEAL] on it finishes the cut instead.
+/// Up to [#CAUGHT_UP] nothing has changed, and a restarted mirror continues to mirror. From [#SEAL]
+/// on it finishes the cutover instead.
 public enum CutStep {
     CHECK("the mirror follows the current leader"),
     HOLD("new requests of clients wait"),

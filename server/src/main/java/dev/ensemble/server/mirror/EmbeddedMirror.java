@@ -35,7 +35,8 @@ public final class EmbeddedMirror implements Closeable {
         this.node = node;
     }
 
-    /// Returns whether an unexpected error has ended the mirror. It keeps its ports until [#close].
+    /// Returns whether an unexpected error has stopped the mirror. It keeps its ports until
+    /// [#close].
     public boolean hasFailed() {
         return node.ended().getNow(ExitCode.NORMAL) != ExitCode.NORMAL;
     }
@@ -69,7 +70,7 @@ public final class EmbeddedMirror implements Closeable {
         return node.clients().unopenedPorts().isEmpty();
     }
 
-    /// Lets the leader commit a transaction without effect, which carries its digest.
+    /// Makes the leader commit a no-op transaction, which carries its digest.
     public boolean awaitCommit() throws InterruptedException {
         return node.clients().awaitCommit(TimeUnit.SECONDS.toNanos(10));
     }
@@ -121,7 +122,8 @@ public final class EmbeddedMirror implements Closeable {
         return node.clients();
     }
 
-    /// Stops, and disconnects the clients unless the mirror was cut. The data is not stored again.
+    /// Stops, and disconnects the clients unless the mirror has cut over. The data is not stored
+    /// again.
     @Override
     public void close() throws IOException {
         if (!isClosed) {

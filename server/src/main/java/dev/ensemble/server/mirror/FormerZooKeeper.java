@@ -27,7 +27,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Checks after a cut that the replaced ZooKeeper ensemble does not live on as a second one.
+/// Checks after a cutover that the replaced ZooKeeper ensemble does not keep running as a second
+/// one.
 public final class FormerZooKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(FormerZooKeeper.class);
     private static final Duration WATCH_TIME = Duration.ofHours(1);
@@ -65,9 +66,9 @@ public final class FormerZooKeeper {
                 .orElse(null);
     }
 
-    /// Rejects the start of a former mirror if ZooKeeper runs and has taken writes since the cut,
-    /// as after a rehearsal. Copies ZooKeeper's tree to find out, since sessions that expire there
-    /// also advance its zxid.
+    /// Rejects the start of a former mirror if ZooKeeper runs and has accepted writes since the
+    /// cutover, as after a rehearsal. Copies ZooKeeper's tree to find out, since sessions that
+    /// expire there also advance its zxid.
     public static void requireNoLaterWrites(
             Config config, List<MirrorSource> sources, MirrorCredentials credentials)
             throws IOException, StartFailure {
@@ -80,7 +81,7 @@ public final class FormerZooKeeper {
                 requireNoLaterWrites(config, leader, credentials);
                 return;
             } catch (IOException e) {
-                // A leader that lost its quorum in the cut gives up, or the user stops it.
+                // A leader that lost its quorum in the cutover steps down, or the user stops it.
                 if (attempt == ATTEMPTS) {
                     throw new IOException(
                             "cannot check whether ZooKeeper ("
@@ -135,7 +136,7 @@ public final class FormerZooKeeper {
         }
     }
 
-    /// Watches the old servers in the background, for an hour after one of them has last led.
+    /// Watches the old servers in the background, until none of them has led for an hour.
     public static void watch(List<MirrorSource> sources, StatusSource status) {
         Thread.ofPlatform()
                 .daemon()

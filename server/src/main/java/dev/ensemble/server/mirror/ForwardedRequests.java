@@ -24,12 +24,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// Decides what becomes of the requests of a mirror's clients: which of them the leader of the
-/// ZooKeeper ensemble gets, and which result answers which client (`ObserverZooKeeperServer`).
-/// Sessions are those of that ensemble. Reads never come here: the I/O threads answer them from the
-/// mirrored tree.
+/// Routes the requests of a mirror's clients: decides which of them go to the leader of the
+/// ZooKeeper ensemble, and which result answers which client (`ObserverZooKeeperServer`). Sessions
+/// are those of that ensemble. Reads never come here: the I/O threads answer them from the mirrored
+/// tree.
 ///
-/// Knows no clock, thread or socket, and is not thread-safe: see [MirrorRequests].
+/// Uses no clock, thread or socket, and is not thread-safe: see [MirrorRequests].
 final class ForwardedRequests {
     /// The leader of the ZooKeeper ensemble, see
     /// [dev.ensemble.server.zookeeper.quorum.ObserverLink].
@@ -41,14 +41,14 @@ final class ForwardedRequests {
         void send(List<ObserverRequest> requests) throws IOException;
     }
 
-    /// A request with the leader that must get it.
+    /// A request and the leader to send it to.
     record Outgoing(Leader leader, ObserverRequest request) {}
 
-    /// The leader's answer to something that a cut waits for.
+    /// The leader's response to something that a cutover waits for.
     enum Answer {
         OUTSTANDING,
         RECEIVED,
-        /// The link has ended, so no answer comes.
+        /// The link is closed, so no response will come.
         LOST
     }
 
@@ -73,15 +73,15 @@ final class ForwardedRequests {
     /// Session of the request of [#commit]; 0 without one.
     private long unknownSession;
 
-    /// Number of the last forwarded write. Negative, since clients number their own requests from 1
-    /// on, and one of those may still be on its way from another server.
+    /// Number of the last forwarded write. Negative, since clients number their own requests from
+    /// 1, and one of those may still be in flight from another server.
     private int lastCxid;
 
-    /// Whether the new member answers the clients now.
+    /// Whether the new member has taken over the clients.
     private boolean hasEnded;
 
-    /// @param tree what is mirrored so far
-    /// @param outgoing takes what the leader must get, in order
+    /// @param tree the tree mirrored so far
+    /// @param outgoing receives the requests for the leader, in order
     ForwardedRequests(int myid, Tree tree, RandomGenerator random, Consumer<Outgoing> outgoing) {
         this.tree = new PublishedTree(myid, tree);
         this.sessions = new ForwardedSessions(myid, this.tree, attached, random, outgoing);
@@ -90,12 +90,12 @@ final class ForwardedRequests {
         this.lastCxid = Integer.MIN_VALUE | random.nextInt(1 << 30);
     }
 
-    /// @param outputs takes all results, in order
+    /// @param outputs receives all results, in order
     void start(Consumer<List<Output>> outputs) {
         clients = outputs;
     }
 
-    /// Returns the number of writes without an answer. Any thread.
+    /// Returns the number of pending writes. Any thread.
     int pendingWriteCount() {
         return attached.pendingWriteCount();
     }
@@ -113,8 +113,8 @@ final class ForwardedRequests {
                     }
                 }
                 case Input.Wake _ -> {} // A mirror is never idle.
-                // Noted at once, also without a leader: the client may go on at another server, and
-                // what it has sent here must not follow that.
+                // Handled at once, even without a leader: the client may continue at another
+                // server, and what it has sent here must not be executed after that.
                 case Input.Disconnected(long connection) -> {
                     sessions.disconnected(connection);
                     attached.detach(connection);
@@ -188,9 +188,8 @@ final class ForwardedRequests {
 
     /// The mirror is in sync with a leader.
     ///
-    /// @param leaderEpoch epoch of that leader
     /// @param now the tree with everything that is committed
-    /// @param missed transactions since the last one that came here; null if they are unknown
+    /// @param missed transactions since the last one reported here; null if they are unknown
     void inSync(Leader next, long leaderEpoch, Tree now, @Nullable List<MirroredTxn> missed) {
         if (hasEnded) {
             return;
@@ -220,10 +219,11 @@ final class ForwardedRequests {
         syncs.clear();
     }
 
-    /// Repeats what an earlier leader has not answered, in order.
+    /// Resends what an earlier leader has not answered, in order.
     ///
-    /// A new leader has the whole history of its epoch, so a write that is not there never happens
-    /// by itself. The same leader may still execute what it got over the earlier link.
+    /// A new leader has the whole history of its epoch, so a write that is missing from it never
+    /// takes effect unless it is resent. The same leader may still execute what it received over
+    /// the earlier link.
     private void repeatPending(boolean isNewLeader, Leader to, List<Output> out) {
         if (isNewLeader) {
             closeUsedElsewhere(out);
@@ -238,9 +238,9 @@ final class ForwardedRequests {
         syncs.resend(to);
     }
 
-    /// Closes connections whose clients may have left without a sign, for example since the network
-    /// failed. A leader refuses the writes that such a connection still brings, but its successor
-    /// does not know which server has the session.
+    /// Closes connections whose clients may have left silently, for example after a network
+    /// failure. A leader rejects the writes that still arrive on such a connection, but its
+    /// successor does not know which server has the session.
     private void closeUsedElsewhere(List<Output> out) {
         attached.detachUsedElsewhere()
                 .forEach(each ->
@@ -261,7 +261,7 @@ final class ForwardedRequests {
         publish(out);
     }
 
-    /// The link has ended. Requests wait for the next one.
+    /// The link is closed. Requests wait for the next one.
     void lost() {
         if (leader != null && !hasEnded) {
             leader = null;
@@ -317,9 +317,9 @@ final class ForwardedRequests {
         }
     }
 
-    // The cut.
+    // The cutover.
 
-    /// Holds back all further requests, until [#release] or [#end]. Reads go on.
+    /// Holds back all further requests, until [#release] or [#end]. Reads continue.
     void hold() {
         isHeld = true;
     }
@@ -355,11 +355,11 @@ final class ForwardedRequests {
         };
     }
 
-    /// Lets the leader commit a transaction, which closes a session that does not exist.
+    /// Makes the leader commit a transaction, by closing a session that does not exist.
     ///
     /// A leader that was replaced without knowing it still answers syncs, but commits nothing.
     ///
-    /// @return a check whether it has done so
+    /// @return a check whether it has committed
     Supplier<Answer> commit() {
         Leader asked = leader;
         if (asked == null) {
@@ -383,16 +383,16 @@ final class ForwardedRequests {
         };
     }
 
-    /// Returns the time-outs of the connected sessions, in ms. They may differ from those with
-    /// which the sessions began.
+    /// Returns the timeouts of the connected sessions, in ms. They may differ from those with which
+    /// the sessions were created.
     Map<Long, Integer> timeouts() {
         return attached.timeouts();
     }
 
-    /// Ends the work with the leader.
+    /// Stops forwarding to the leader.
     ///
     /// @param sealed the tree with which the new member begins
-    /// @return what the new member must handle: all requests without an answer
+    /// @return all pending requests, which the new member must handle
     List<Input> end(Tree sealed) {
         var out = new ArrayList<Output>();
         closeUsedElsewhere(out);

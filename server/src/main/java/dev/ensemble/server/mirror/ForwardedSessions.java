@@ -25,13 +25,13 @@ import java.util.stream.Stream;
 /// Creates, resumes and extends the sessions of a mirror's clients at ZooKeeper's leader. Not
 /// thread-safe; a part of [ForwardedRequests].
 final class ForwardedSessions {
-    /// A question to the leader whether a session exists.
+    /// A query to the leader whether a session exists.
     private sealed interface Question {}
 
     private record Reconnect(Input.Connect input) implements Question {}
 
-    /// Asks for a session that never exists. The answer proves that the leader has got the report
-    /// that was sent before.
+    /// Asks for a session that never exists. The response proves that the leader has received the
+    /// preceding report.
     private record Report(Input.Touched input) implements Question {}
 
     private final int myid;
@@ -43,7 +43,7 @@ final class ForwardedSessions {
     /// Connections whose clients wait for a session.
     private final Set<Long> connecting = new HashSet<>();
 
-    // What the leader has not answered.
+    // Requests that the leader has not answered.
     private final Map<Long, Input.Connect> newSessions = new LinkedHashMap<>();
     private final Deque<Question> questions = new ArrayDeque<>();
 
@@ -63,7 +63,7 @@ final class ForwardedSessions {
         this.outgoing = outgoing;
     }
 
-    /// Notes a client that waits for a session. Its request may have to wait for a leader.
+    /// Records a client that waits for a session. Its request may have to wait for a leader.
     void connecting(long connection) {
         connecting.add(connection);
     }
@@ -81,7 +81,7 @@ final class ForwardedSessions {
         return !newSessions.isEmpty();
     }
 
-    /// Notes the epoch of the leader, and returns whether it is another leader than the last one.
+    /// Records the epoch of the leader, and returns whether the leader has changed.
     boolean enterEpoch(long leaderEpoch) {
         boolean isNew = leaderEpoch != epoch;
         epoch = leaderEpoch;
@@ -95,8 +95,9 @@ final class ForwardedSessions {
             newSessions.put(id, connect);
             createSession(id, connect, to);
         } else if (MessageDigest.isEqual(connect.password(), ZooKeeperSessions.password(session))) {
-            // From now on the leader accepts the session's writes from here. An earlier connection
-            // may still bring some that are older than what the client has written elsewhere.
+            // From now on the leader accepts the session's writes from this mirror. An earlier
+            // connection may still deliver some that are older than what the client has written
+            // elsewhere.
             long earlier = attached.detachSession(session);
             if (earlier != 0) {
                 out.add(new Output.Close(earlier, "its client has connected again"));
@@ -113,8 +114,8 @@ final class ForwardedSessions {
                 new Outgoing(to, ObserverRequest.createSession(id, connect.timeoutMillis())));
     }
 
-    /// Returns an id that no session has. Its epoch is that of the ZooKeeper ensemble, so that
-    /// later ids of this ensemble differ, see [Session#id(int, long)].
+    /// Returns an unused session id. Its epoch is that of the ZooKeeper ensemble, so that later ids
+    /// of this ensemble differ, see [Session#id(int, long)].
     long newSessionId() {
         while (true) {
             long id = Session.id(myid, Zxid.of(epoch, random.nextInt() & 0xffff_ffffL));
@@ -149,7 +150,7 @@ final class ForwardedSessions {
         ask(new Report(touched), to);
     }
 
-    /// Notes a committed new session, and returns the connection that waited for it; 0 for none.
+    /// Records a committed new session, and returns the connection that waited for it; 0 for none.
     long created(long session) {
         Input.Connect connect = newSessions.remove(session);
         if (connect == null || !connecting.remove(connect.connection())) {
@@ -159,7 +160,7 @@ final class ForwardedSessions {
         return connect.connection();
     }
 
-    /// Takes the leader's answer to the oldest question, and returns what follows for the clients.
+    /// Handles the leader's response to the oldest query, and returns the outputs for the clients.
     List<Output> revalidated(boolean exists) {
         return switch (questions.poll()) {
             case null -> List.of();
@@ -172,7 +173,7 @@ final class ForwardedSessions {
         };
     }
 
-    /// @param exists whether the session does
+    /// @param exists whether the session exists
     private Output reconnected(Input.Connect input, boolean exists) {
         if (!exists) {
             return new Output.ConnectRefused(input.connection());
@@ -183,7 +184,7 @@ final class ForwardedSessions {
                 ZooKeeperSessions.session(input.session(), input.timeoutMillis(), myid));
     }
 
-    /// Returns the clients that wait for the leader's answer about their session.
+    /// Returns the clients that wait for the leader to confirm their session.
     private List<Input.Connect> reconnects() {
         var open = new ArrayList<Input.Connect>();
         for (Question question : questions) {
@@ -201,7 +202,7 @@ final class ForwardedSessions {
         newSessions.forEach((id, connect) -> createSession(id, connect, to));
     }
 
-    /// Gives up the sessions that are being created, and returns their connections.
+    /// Abandons the sessions that are being created, and returns their connections.
     List<Long> abandonCreations() {
         List<Long> connections =
                 newSessions.values().stream().map(Input.Connect::connection).toList();
@@ -216,7 +217,7 @@ final class ForwardedSessions {
         reconnects.forEach(each -> ask(new Reconnect(each), to));
     }
 
-    /// Returns the requests that the leader has got and not answered.
+    /// Returns the requests that were sent to the leader and not answered.
     List<Input.Connect> unanswered() {
         return Stream.concat(newSessions.values().stream(), reconnects().stream()).toList();
     }

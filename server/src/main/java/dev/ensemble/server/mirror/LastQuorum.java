@@ -9,19 +9,19 @@ import java.util.function.LongSupplier;
 /// Remembers that the only quorum that ZooKeeper can still form contains the leader that the mirror
 /// follows, and that no other leader had replaced it before.
 ///
-/// Both hold once so many servers have ended that all others are needed to commit, and the followed
-/// leader has committed a transaction after that:
+/// Both hold once so many servers have stopped that all others are needed to commit, and the
+/// followed leader has committed a transaction after that:
 ///
-/// - Of the servers that have accepted a later epoch, at least one would be among those that run.
-///   It acks nothing for the earlier leader, so that leader could not have committed.
-/// - From now on no epoch can begin without the followed leader.
+/// - If servers had accepted a later epoch, at least one of them would still be running. It acks
+///   nothing for the earlier leader, so that leader could not have committed.
+/// - From then on no epoch can begin without the followed leader.
 ///
-/// A server that starts again ends this. One that starts, takes part in an election and ends again
-/// between two checks would not be noticed.
+/// A server that restarts invalidates this. One that starts, takes part in an election and stops
+/// again between two checks would not be noticed.
 ///
-/// Used by one cut at a time.
+/// Used by one cutover at a time.
 final class LastQuorum {
-    /// Longest time between two checks. A cut may consist of several requests.
+    /// Longest time between two checks. A cutover may consist of several requests.
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final LongSupplier nanoTime;
@@ -33,7 +33,7 @@ final class LastQuorum {
         this.nanoTime = nanoTime;
     }
 
-    /// Notes that exactly these servers run now.
+    /// Records that exactly these servers are running.
     void confirm(List<Endpoint> running) {
         servers = running;
         confirmedNanos = nanoTime.getAsLong();
@@ -43,7 +43,7 @@ final class LastQuorum {
         servers = List.of();
     }
 
-    /// Returns the servers of the quorum; empty if it is not known, or no longer.
+    /// Returns the servers of the quorum; empty if it is unknown or outdated.
     List<Endpoint> servers() {
         return nanoTime.getAsLong() - confirmedNanos < MAX_AGE_NANOS ? servers : List.of();
     }

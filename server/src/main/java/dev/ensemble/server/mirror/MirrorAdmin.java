@@ -39,7 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// The admin port of a mirror: health, status, backups, and the cut (`docs/http-api.md`).
+/// The admin port of a mirror: health, status, backups, and the cutover (`docs/http-api.md`).
 final class MirrorAdmin implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorAdmin.class);
 
@@ -131,8 +131,8 @@ final class MirrorAdmin implements AutoCloseable {
                 problem == null ? progress.reason() : problem);
     }
 
-    /// Returns how many transactions the leader had proposed at its last heartbeat that are not
-    /// here.
+    /// Returns how many of the transactions that the leader had proposed at its last heartbeat are
+    /// missing here.
     private static long lag(long here, long proposed) {
         return Zxid.epoch(here) == Zxid.epoch(proposed)
                 ? Math.max(0, proposed - here)
@@ -165,13 +165,13 @@ final class MirrorAdmin implements AutoCloseable {
         return answer;
     }
 
-    /// @param waitSeconds how long to wait for the end of ZooKeeper's quorum; 0 if its servers go
-    ///   on without clients
+    /// @param waitSeconds how long to wait for ZooKeeper to lose its quorum; 0 if its servers keep
+    ///     running without clients
     private HttpServer.Response cut(MirrorCut.Options options, int waitSeconds) {
         String note = null;
         ObserverLink.Proposed proposed = null;
         try {
-            mirror.storeNewest(); // What is left to store during the cut takes no time.
+            mirror.storeNewest(); // Leaves little to store during the cutover.
             var cut = new MirrorCut(mirror.follower(), mirror.clients(), ownAddresses(), options);
             if (waitSeconds == 0) {
                 note = cut.prepare();
@@ -218,7 +218,7 @@ final class MirrorAdmin implements AutoCloseable {
                 : ServerSockets.required(ListenAddresses.forMembers(config, config.self()));
     }
 
-    /// The process goes on as a member once the caller has its answer.
+    /// The process continues as a member once the caller has its response.
     private HttpServer.Response lastAnswer(Cutover body) {
         return HttpServer.Response.stream(
                 new HttpServer.BodySource() {

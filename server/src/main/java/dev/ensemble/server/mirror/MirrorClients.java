@@ -37,11 +37,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// The client side of a mirror. It outlives the mirror: after the cut the member goes on with the
-/// same connections.
+/// The client side of a mirror. It outlives the mirror: after the cutover the member continues with
+/// the same connections.
 ///
-/// A port that another program uses is tried again, since that is often the ZooKeeper server on the
-/// same host. So the mirror takes its clients over when that server stops.
+/// Binding a port that another program uses is retried, since that program is often the ZooKeeper
+/// server on the same host. So the mirror takes over its clients when that server stops.
 public final class MirrorClients implements MirrorCut.Clients, InheritedClientPorts {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorClients.class);
     private static final long RETRY_MILLIS = 200;
@@ -62,7 +62,7 @@ public final class MirrorClients implements MirrorCut.Clients, InheritedClientPo
     private boolean hasWarned;
     private volatile @Nullable Tree sealedTree;
 
-    /// @param tree what is mirrored so far
+    /// @param tree the tree mirrored so far
     /// @param problem why the mirror is not in sync; null if it is
     MirrorClients(Config config, Tree tree, Supplier<@Nullable String> problem)
             throws StartFailure {
@@ -126,7 +126,7 @@ public final class MirrorClients implements MirrorCut.Clients, InheritedClientPo
         }
     }
 
-    /// Opens the ports that are not open yet, as far as they are free.
+    /// Opens the ports that are not open yet, if they are free.
     private synchronized void openPorts() {
         for (Iterator<Port> each = unopened.iterator(); each.hasNext(); ) {
             Port next = each.next();

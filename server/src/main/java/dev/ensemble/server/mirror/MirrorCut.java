@@ -16,28 +16,28 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Brings a mirror to the point at which it may take the place of the ZooKeeper ensemble: that
-/// ensemble has no clients of its own, and the mirror has everything that it has committed.
+/// Brings a mirror to the point at which it may replace the ZooKeeper ensemble: that ensemble has
+/// no clients of its own, and the mirror has everything that it has committed.
 ///
-/// [#prepare] is for ZooKeeper servers that run through the cut without clients, and
-/// [#takeWhenStopped] for servers that are stopped one by one. Neither changes anything in the
-/// ZooKeeper ensemble. Both hold back the requests of the mirror's clients after the first checks,
-/// and release them if the mirror cannot take over.
+/// [#prepare] is for ZooKeeper servers that keep running without clients, and [#takeWhenStopped]
+/// for servers that are stopped one by one. Neither changes anything in the ZooKeeper ensemble.
+/// Both hold back the requests of the mirror's clients after the first checks, and release them if
+/// the mirror cannot take over.
 ///
-/// Knows no clock, thread or socket itself, see [ZooKeeperServers] and [Clients].
+/// Uses no clock, thread or socket itself, see [ZooKeeperServers] and [Clients].
 final class MirrorCut {
-    /// Longest time until ZooKeeper's leader must have answered all requests. New ones wait.
+    /// Timeout for ZooKeeper's leader to answer all pending requests. New ones wait meanwhile.
     private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /// Longest time until ZooKeeper's leader must have committed a transaction.
+    /// Timeout for ZooKeeper's leader to commit a transaction.
     private static final long COMMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// The clients of the mirror, and the ports that it is to have.
+    /// The clients of the mirror, and the ports that it needs.
     interface Clients {
-        /// Returns the ports for clients that another program uses.
+        /// Returns the client ports that another program uses.
         List<Endpoint> unopenedPorts();
 
-        /// Returns whether clients that connect to this address come here.
+        /// Returns whether clients that connect to this address reach this mirror.
         boolean isOwn(Endpoint address);
 
         /// Checks that this member can listen at an address.
@@ -48,7 +48,8 @@ final class MirrorCut {
         /// Returns the sessions whose clients are connected to the mirror.
         Set<Long> connectedSessions();
 
-        /// Holds back all further requests, until [#release] or the end of the mirror. Reads go on.
+        /// Holds back all further requests, until [#release] or the end of the mirror. Reads
+        /// continue.
         void hold();
 
         void release();
@@ -56,13 +57,13 @@ final class MirrorCut {
         /// Waits until the leader has answered every request, and has sent everything that it had
         /// proposed by then.
         ///
-        /// @return false if that takes too long, or the link has ended
+        /// @return false on timeout, or if the link is closed
         boolean awaitBarrier(long timeoutNanos) throws InterruptedException;
 
         /// Waits until the leader has committed a transaction. One that was replaced without
         /// knowing it still answers syncs, but commits nothing.
         ///
-        /// @return false if that takes too long, or the link has ended
+        /// @return false on timeout, or if the link is closed
         boolean awaitCommit(long timeoutNanos) throws InterruptedException;
     }
 
@@ -71,17 +72,17 @@ final class MirrorCut {
     private final List<InetSocketAddress> ownAddresses;
     private final Options options;
 
-    /// What the user has asked for.
+    /// The user's options.
     ///
-    /// @param clientPort port at which the ZooKeeper servers accept clients now; 0 for the one of
-    ///   each source
-    /// @param ignoresDigest whether to cut although the digests differ
-    /// @param isWanted false once the user has gone, which cancels the cut
+    /// @param clientPort current client port of the ZooKeeper servers; 0 for the port of each
+    ///     source
+    /// @param ignoresDigest whether to cut over although the digests differ
+    /// @param isWanted false once the user has disconnected, which cancels the cutover
     record Options(int clientPort, boolean ignoresDigest, BooleanSupplier isWanted) {
         static final Options DEFAULT = new Options(0, false, () -> true);
     }
 
-    /// Why the mirror cannot take over now.
+    /// Thrown if the mirror cannot take over now. The message gives the reason.
     static class NotReadyException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -111,10 +112,10 @@ final class MirrorCut {
         this.options = options;
     }
 
-    /// Holds back the clients' requests and checks everything. Lets them go on if the mirror cannot
-    /// take over.
+    /// Holds back the clients' requests and runs all checks. Releases the requests if the mirror
+    /// cannot take over.
     ///
-    /// @return a note for the user; null if everything was proved
+    /// @return a note for the user; null if everything was verified
     @Nullable String prepare() throws NotReadyException, InterruptedException {
         MirrorSource _ = checkReady();
         for (Endpoint port : clients.unopenedPorts()) {
@@ -130,12 +131,14 @@ final class MirrorCut {
             CutStep.HOLD.done();
             awaitBarrier();
             CutStep.BARRIER.done();
-            // A client may have come in the meantime, before its way was closed.
+            // A client may have connected to ZooKeeper in the meantime, before its route was
+            // closed.
             if (!leaderWithoutClients().equals(leader)) {
                 throw new NotReadyException(
                         "the ZooKeeper ensemble has just elected another leader");
             }
-            // It may also have written and left again, and another leader may have taken its write.
+            // It may also have written and disconnected, and another leader may have accepted its
+            // write.
             awaitBarrier();
             checkCommits(HOLD_NANOS);
             checkSessions();
@@ -223,14 +226,15 @@ final class MirrorCut {
         }
     }
 
-    /// Waits until so many ZooKeeper servers have ended that the leader can commit nothing more,
-    /// and takes everything that it has proposed. Clients of ZooKeeper may be connected until then.
+    /// Waits until so many ZooKeeper servers have stopped that the leader can commit nothing more,
+    /// and fetches everything that it has proposed. Clients of ZooKeeper may be connected until
+    /// then.
     ///
     /// Holds back the requests of the mirror's clients, unless it fails.
     ///
-    /// @param last what earlier calls have found out
-    /// @throws StillRunningException if a person has to stop another server, or the servers run for
-    ///   longer
+    /// @param last what earlier calls have established
+    /// @throws StillRunningException if the user has to stop another server, or the servers are
+    ///     still running at the timeout
     ObserverLink.Proposed takeWhenStopped(LastQuorum last, long timeoutNanos)
             throws NotReadyException, InterruptedException {
         MirrorSource leader = checkReady();
@@ -311,7 +315,7 @@ final class MirrorCut {
     }
 
     /// Waits until the running servers are exactly a quorum, and proves that the followed leader
-    /// was not replaced before, see [LastQuorum]. {@return the servers of that quorum}
+    /// was not replaced before, see [LastQuorum]. Returns the servers of that quorum.
     private List<Endpoint> awaitLastQuorum(
             StoppedQuorum quorum,
             MirrorSource leader,
@@ -347,8 +351,8 @@ final class MirrorCut {
         return running;
     }
 
-    /// Checks that the ports for elections can be reached from here: a refused connection must mean
-    /// that a server has ended.
+    /// Checks that the election ports are reachable from here: a refused connection must mean that
+    /// a server has stopped.
     private void checkPorts(StoppedQuorum quorum) throws NotReadyException, InterruptedException {
         int serving = 0;
         for (MirrorSource source : follower.sources()) {
@@ -399,8 +403,7 @@ final class MirrorCut {
         }
     }
 
-    /// Checks every server at every port that may be in use. {@return the leader's port for
-    /// clients}
+    /// Checks every server at every port that may be in use. Returns the leader's client port.
     private Endpoint leaderWithoutClients() throws NotReadyException, InterruptedException {
         Endpoint leader = null;
         var connected = new ArrayList<String>();
@@ -464,7 +467,7 @@ final class MirrorCut {
         return ports;
     }
 
-    /// Returns null if nobody listens at this port.
+    /// Returns null if nothing listens on this port.
     private @Nullable ServerReport ask(Endpoint endpoint)
             throws NotReadyException, InterruptedException {
         try {

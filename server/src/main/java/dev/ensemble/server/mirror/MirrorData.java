@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The data of a mirror on disk, until they are those of a member.
+/// The data of a mirror on disk, until it becomes that of a member.
 final class MirrorData implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorData.class);
 
@@ -60,13 +60,13 @@ final class MirrorData implements AutoCloseable {
         long _ = becomeMember(store.tree(), Zxid.epoch(store.tree().zxid()));
     }
 
-    /// Ends the mirror and makes its data those of a member. Only [MirrorCut] says whether that may
-    /// be done.
+    /// Ends the mirror and converts its data into that of a member. Only [MirrorCut] decides
+    /// whether that is safe.
     ///
     /// @param mirrored everything that was mirrored
-    /// @param proposed what the leader has proposed last; null if it can propose nothing new
-    /// @param committed takes the transactions that come from `proposed`, once they are certain
-    /// @param timeouts time-outs that the connected clients have agreed on last, in ms by session
+    /// @param proposed the leader's last proposals; null if it can propose nothing new
+    /// @param committed receives the transactions from `proposed`, once they are certain
+    /// @param timeouts timeouts that the connected clients negotiated last, in ms by session
     Ended end(
             ObserverLink.Mirrored mirrored,
             ObserverLink.@Nullable Proposed proposed,
@@ -79,7 +79,7 @@ final class MirrorData implements AutoCloseable {
         store.seal(last.tree());
         CutStep.SEAL.done();
         if (proposed != null) {
-            // The clients must not hear of these before: without the seal they may never commit.
+            // Clients must not see these any earlier: without the seal they may never commit.
             proposed.since().stream().filter(txn -> txn.applied().zxid() > told).forEach(committed);
         }
         long first = becomeMember(withTimeouts(last.tree(), timeouts.get()), last.epoch());

@@ -29,9 +29,9 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.security.sasl.SaslException;
 
-/// Finds the leader of a ZooKeeper ensemble and follows it, again and again.
+/// Finds the leader of a ZooKeeper ensemble and follows it, in a loop.
 ///
-/// One thread calls [#run]. Knows no clock or socket itself, see [ZooKeeperServers].
+/// One thread calls [#run]. Uses no clock or socket itself, see [ZooKeeperServers].
 final class MirrorFollower implements ObserverLink.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorFollower.class);
     private static final long RETRY_MILLIS = 500;
@@ -44,20 +44,20 @@ final class MirrorFollower implements ObserverLink.Listener {
     /// they have no quorum after `syncLimit` ticks, 10 s by default.
     private static final long REPLACED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /// Phases of a mirror; the status shows the present one.
+    /// Phases of a mirror; the status shows the current one.
     enum Phase {
         CONNECTING,
         COPYING,
         MIRRORING,
-        /// A person has to decide; [Progress#reason] says what.
+        /// An administrator has to intervene; [Progress#reason] gives the reason.
         STOPPED
     }
 
     /// @param leader null without one
     /// @param copied number of znodes of a snapshot that have arrived
     /// @param proposed last transaction that the leader had proposed at its last heartbeat
-    /// @param reason why there is no leader, or why the last connection ended; null if the mirror
-    ///   is in sync
+    /// @param reason why there is no leader, or why the last connection was closed; null if the
+    ///     mirror is in sync
     record Progress(
             Phase phase,
             @Nullable MirrorSource leader,
@@ -65,13 +65,12 @@ final class MirrorFollower implements ObserverLink.Listener {
             long proposed,
             @Nullable String reason) {}
 
-    /// Receives what the requests of the mirror's clients depend on.
+    /// Receives the events that the requests of the mirror's clients depend on.
     interface Listener {
         /// The mirror is in sync with a leader.
         ///
-        /// @param epoch epoch of that leader
         /// @param now the tree with everything that is committed
-        /// @param missed transactions since the last one that came here; null if they are unknown
+        /// @param missed transactions since the last one reported here; null if they are unknown
         void inSync(
                 ForwardedRequests.Leader leader,
                 long epoch,
@@ -87,7 +86,7 @@ final class MirrorFollower implements ObserverLink.Listener {
         /// See [ObserverLink.Listener#synced].
         void synced();
 
-        /// The link has ended, or none was made.
+        /// The link is closed, or could not be established.
         void lost();
     }
 
@@ -117,7 +116,7 @@ final class MirrorFollower implements ObserverLink.Listener {
 
     private volatile @Nullable ObserverLink link;
 
-    // Used by the thread only.
+    // Used only by the mirror's thread.
     private long outOfStepAt = -1;
     private boolean copiesAll;
     private int rejections;
@@ -126,10 +125,10 @@ final class MirrorFollower implements ObserverLink.Listener {
     private Supplier<HeapLayout.Clients> expectedClients = () -> HeapLayout.Clients.NONE;
     private HeapCheck heap = HeapCheck.ofThisProcess().forMirror();
 
-    /// Whether the present leader has sent anything that can be used.
+    /// Whether the current leader has sent anything usable.
     private boolean answered;
 
-    /// When an earlier leader was found first since the mirror was in sync; null for never.
+    /// When an earlier leader was first found since the mirror was last in sync; null if none was.
     private @Nullable Long earlierLeaderNanos;
 
     /// @param key of all trees of this process
@@ -164,17 +163,17 @@ final class MirrorFollower implements ObserverLink.Listener {
         return servers;
     }
 
-    /// Tells which client ports this mirror has taken over. Call before [#run].
+    /// Sets which client ports this mirror has taken over. Call before [#run].
     void ownPorts(Predicate<Endpoint> isOwn) {
         isOwnPort = isOwn;
     }
 
-    /// Tells how to find the clients that this mirror will get as a member. Call before [#run].
+    /// Sets how to estimate the clients that this mirror will have as a member. Call before [#run].
     void expectClients(Supplier<HeapLayout.Clients> clients) {
         expectedClients = clients;
     }
 
-    /// Ends the connection, and [#run] soon after. Any thread.
+    /// Closes the connection, and makes [#run] return soon. Any thread.
     void end() throws IOException {
         closed = true;
         ZooKeeperServers.Connection open = connection;
@@ -183,7 +182,7 @@ final class MirrorFollower implements ObserverLink.Listener {
         }
     }
 
-    /// Follows until [#end], or until a person has to decide.
+    /// Follows until [#end], or until an administrator has to intervene.
     ///
     /// @param clients their requests go to the leader
     void run(Listener clients) {
@@ -208,12 +207,12 @@ final class MirrorFollower implements ObserverLink.Listener {
                                 MAX_RETRY_MILLIS,
                                 RETRY_MILLIS << Math.clamp(rejections - QUICK_RETRIES, 0, 8)));
             } catch (InterruptedException _) {
-                return; // Nobody needs the mirror any more.
+                return; // The mirror is shutting down.
             }
         }
     }
 
-    /// Follows this server for as long as it leads. {@return why that ended}
+    /// Follows this server for as long as it leads. Returns why following stopped.
     private String tryFollow(MirrorSource source) {
         String reason;
         answered = false;
@@ -262,7 +261,8 @@ final class MirrorFollower implements ObserverLink.Listener {
         return "stopped";
     }
 
-    /// Returns whether an earlier leader leads for so long that it cannot have been replaced.
+    /// Returns whether an earlier leader has kept leading for so long that it cannot have been
+    /// replaced.
     private boolean isEarlierLeaderInOffice() {
         long now = servers.nanoTime();
         if (earlierLeaderNanos == null) {
@@ -271,11 +271,11 @@ final class MirrorFollower implements ObserverLink.Listener {
         return now - earlierLeaderNanos > REPLACED_NANOS;
     }
 
-    /// Returns the mode of a server; null if it gives no answer.
+    /// Returns the mode of a server; null if it does not respond.
     ///
     /// ZooKeeper before 3.4.13 and 3.5.4 counts an observer among the servers that promise a new
-    /// epoch (ZOOKEEPER-2959). So a server is only dialed once it says that it leads, which ends
-    /// its election. Without an answer the port for links decides: only a leader listens there.
+    /// epoch (ZOOKEEPER-2959). So a server is only dialed once it reports that it leads, when its
+    /// election is over. Without a response the quorum port decides: only a leader listens there.
     private @Nullable String mode(MirrorSource source) {
         if (source.clientPort() == 0
                 || isOwnPort.test(new Endpoint(source.host(), source.clientPort()))) {
@@ -316,7 +316,7 @@ final class MirrorFollower implements ObserverLink.Listener {
         }
     }
 
-    /// Returns the lines `server.N` of the ensemble; empty before ZooKeeper 3.5.
+    /// Returns the ensemble's `server.N` lines; empty before ZooKeeper 3.5.
     String configuration() {
         ObserverLink now = link;
         return now == null ? "" : now.configuration();
@@ -329,14 +329,14 @@ final class MirrorFollower implements ObserverLink.Listener {
             try {
                 now.send(List.of(request));
             } catch (IOException _) {
-                // The thread that reads from the link notices its end.
+                // The thread that reads from the link notices that it is closed.
             }
         }
     }
 
-    /// Takes everything that the leader has proposed, over a second link.
+    /// Fetches everything that the leader has proposed, over a second link.
     ///
-    /// @throws IOException if the leader has ended, or is another one by now
+    /// @throws IOException if the leader has stopped or changed
     ObserverLink.Proposed takeProposed(MirrorSource leader) throws IOException {
         try (ZooKeeperServers.Connection second = servers.connection(leader)) {
             second.open();
@@ -344,7 +344,7 @@ final class MirrorFollower implements ObserverLink.Listener {
         }
     }
 
-    // Calls of the link, on the mirror's thread.
+    // Callbacks of the link, on the mirror's thread.
 
     @Override
     public void copying(long znodes) {

@@ -12,14 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/// Description of a mirror for its clients: it is an observer of the ZooKeeper ensemble. After the
-/// cut the description is that of the member.
+/// Describes a mirror to its clients as an observer of the ZooKeeper ensemble. After the cutover
+/// the description is that of the member.
 final class MirrorInfo implements ServerInfo {
     private final ServerInfo general;
     private final Supplier<@Nullable String> problem;
     private volatile @Nullable ServerInfo member;
 
-    /// @param general knows everything that does not depend on the role
+    /// @param general provides everything that does not depend on the role
     /// @param problem why the mirror is not in sync; null if it is
     MirrorInfo(ServerInfo general, Supplier<@Nullable String> problem) {
         this.general = general;

@@ -23,11 +23,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// A member before its first start that follows a running ZooKeeper ensemble, until it takes that
-/// ensemble's place.
+/// A member before its first start, which follows a running ZooKeeper ensemble until it replaces
+/// that ensemble.
 ///
 /// [MirrorFollower] keeps the newest tree in memory. It is stored every second. After a crash the
-/// mirror continues from the stored tree, and ZooKeeper sends what came after it.
+/// mirror resumes from the stored tree, and ZooKeeper sends what came after it.
 public final class MirrorNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorNode.class);
     private static final long STORE_MILLIS = 1000;
@@ -113,16 +113,16 @@ public final class MirrorNode implements AutoCloseable {
         return config.dataLogDir().resolve("data");
     }
 
-    /// Starts to mirror, or continues.
+    /// Starts or resumes mirroring.
     ///
-    /// @throws StartFailure if the data folder or the admin port cannot be used
+    /// @throws StartFailure if the data directory or the admin port cannot be used
     public static MirrorNode start(Config config, List<MirrorSource> sources) throws StartFailure {
         return start(config, sources, MirrorCredentials.of(config));
     }
 
-    /// Starts to mirror, or continues.
+    /// Starts or resumes mirroring.
     ///
-    /// @throws StartFailure if the data folder, the admin port or the credentials cannot be used
+    /// @throws StartFailure if the data directory, the admin port or the credentials cannot be used
     public static MirrorNode start(
             Config config, List<MirrorSource> sources, MirrorCredentials credentials)
             throws StartFailure {
@@ -166,7 +166,8 @@ public final class MirrorNode implements AutoCloseable {
         return config.tls().sslQuorum() ? config.tls().members() : null;
     }
 
-    /// Returns completes with [ExitCode#NORMAL] once the data folder is that of a member.
+    /// Returns a future that completes with [ExitCode#NORMAL] once the data directory is that of a
+    /// member.
     public CompletableFuture<ExitCode> ended() {
         return ended;
     }
@@ -190,7 +191,8 @@ public final class MirrorNode implements AutoCloseable {
         return clients;
     }
 
-    /// Returns the clients with which the member must go on after the cut; null if there are none.
+    /// Returns the clients that the member must take over after the cutover; null if there are
+    /// none.
     public @Nullable MirrorClients clientsAfterCut() {
         return isCut ? clients : null;
     }
@@ -221,7 +223,7 @@ public final class MirrorNode implements AutoCloseable {
         }
     }
 
-    /// Ends the mirror and makes its data those of a member, see [MirrorData#end].
+    /// Ends the mirror and converts its data into that of a member, see [MirrorData#end].
     synchronized MirrorData.Ended cut(ObserverLink.@Nullable Proposed proposed) throws IOException {
         stopFollowing();
         MirrorRequests requests = clients().requests();
@@ -232,7 +234,7 @@ public final class MirrorNode implements AutoCloseable {
         return ended;
     }
 
-    /// Ends the connection with ZooKeeper. What was mirrored does not change any more.
+    /// Closes the connection to ZooKeeper. The mirrored data no longer changes.
     void stopFollowing() throws IOException {
         follower().end();
         following.interrupt();
@@ -249,17 +251,18 @@ public final class MirrorNode implements AutoCloseable {
         }
     }
 
-    /// Lets the process continue as a member even if the answer about the cut cannot be sent.
+    /// Lets the process continue as a member even if the response to the cutover request cannot be
+    /// sent.
     void cutSealed() {
         var _ = ended.completeOnTimeout(ExitCode.NORMAL, 1, TimeUnit.SECONDS);
     }
 
-    /// Called when the answer about the cut has been sent.
+    /// Called when the response to the cutover request has been sent.
     void cutAnswered() {
         ended.complete(ExitCode.NORMAL);
     }
 
-    /// Stops mirroring, and stores what has arrived. After the cut the clients stay connected.
+    /// Stops mirroring, and stores what has arrived. After the cutover the clients stay connected.
     @Override
     public synchronized void close() throws IOException {
         if (admin != null) {

@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Passes the requests of a mirror's clients to the leader of the ZooKeeper ensemble, and its
-/// results back, as [ForwardedRequests] decides. A thread of its own sends them.
+/// results back, as [ForwardedRequests] decides. A dedicated thread sends them.
 ///
-/// [#redirectTo] ends that: the new member gets the requests without an answer, and all later ones.
+/// After [#redirectTo] the new member gets the pending requests, and all later ones.
 ///
-/// Any thread. The lock is never held while a socket is written to.
+/// Any thread. The lock is never held during a socket write.
 final class MirrorRequests implements MemberInbox, MirrorFollower.Listener, AutoCloseable {
     private static final int MAX_PENDING = 20_000;
     private static final int MAX_BATCH = 1000;
@@ -37,12 +37,12 @@ final class MirrorRequests implements MemberInbox, MirrorFollower.Listener, Auto
 
     private volatile @Nullable MemberInbox successor;
 
-    /// @param tree what is mirrored so far
+    /// @param tree the tree mirrored so far
     MirrorRequests(int myid, Tree tree) {
         this.forwarded = new ForwardedRequests(myid, tree, new SecureRandom(), outgoing::add);
     }
 
-    /// @param outputs takes all results, in order
+    /// @param outputs receives all results, in order
     synchronized void start(Consumer<List<Output>> outputs) {
         forwarded.start(outputs);
         sender.start();
@@ -81,7 +81,7 @@ final class MirrorRequests implements MemberInbox, MirrorFollower.Listener, Auto
         try {
             to.send(requests);
         } catch (IOException _) {
-            // The thread that reads from the link notices its end.
+            // The thread that reads from the link notices that it is closed.
         }
     }
 
@@ -149,7 +149,7 @@ final class MirrorRequests implements MemberInbox, MirrorFollower.Listener, Auto
         notifyAll();
     }
 
-    // The cut.
+    // The cutover.
 
     /// See [ForwardedRequests#hold].
     synchronized void hold() {
@@ -162,14 +162,14 @@ final class MirrorRequests implements MemberInbox, MirrorFollower.Listener, Auto
 
     /// Waits for [ForwardedRequests#barrier].
     ///
-    /// @return false if that takes too long, or the link has ended
+    /// @return false on timeout, or if the link is closed
     synchronized boolean awaitBarrier(long timeoutNanos) throws InterruptedException {
         return await(forwarded.barrier(), timeoutNanos);
     }
 
     /// Waits for [ForwardedRequests#commit].
     ///
-    /// @return false if that takes too long, or the link has ended
+    /// @return false on timeout, or if the link is closed
     synchronized boolean awaitCommit(long timeoutNanos) throws InterruptedException {
         return await(forwarded.commit(), timeoutNanos);
     }
@@ -201,7 +201,7 @@ final class MirrorRequests implements MemberInbox, MirrorFollower.Listener, Auto
         return forwarded.timeouts();
     }
 
-    /// Passes all requests without an answer to the new member, and every later one.
+    /// Passes all pending requests to the new member, and every later one.
     ///
     /// @param sealed the tree with which the member begins
     synchronized void redirectTo(MemberInbox member, Tree sealed) {

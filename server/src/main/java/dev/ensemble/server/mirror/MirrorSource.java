@@ -4,15 +4,15 @@ import dev.ensemble.server.config.Endpoint;
 
 /// A server of the ZooKeeper ensemble that a mirror follows.
 ///
-/// @param quorumPort first port of its line `server.N`. Only a leader listens there
-/// @param clientPort its port for clients, where it says whether it leads
+/// @param quorumPort first port of its `server.N` line. Only a leader listens there
+/// @param clientPort where it reports whether it leads
 
 public record MirrorSource(String host, int quorumPort, int clientPort) {
     private static final int DEFAULT_CLIENT_PORT = 2181;
 
-    /// Reads `HOST:QUORUMPORT` or `HOST:QUORUMPORT:CLIENTPORT`, with an IPv6 address in brackets.
+    /// Parses `HOST:QUORUMPORT` or `HOST:QUORUMPORT:CLIENTPORT`, with an IPv6 address in brackets.
     ///
-    /// @throws IllegalArgumentException if the text has another form
+    /// @throws IllegalArgumentException if the text is malformed
     public static MirrorSource parse(String text) {
         int end = text.startsWith("[") ? text.indexOf(']') + 1 : text.indexOf(':');
         String[] ports = end < 1 ? new String[0] : text.substring(end).split(":", -1);
@@ -26,8 +26,6 @@ public record MirrorSource(String host, int quorumPort, int clientPort) {
                 ports.length == 3 ? port(text, ports[2]) : DEFAULT_CLIENT_PORT);
     }
 
-    /// Returns the port.
-    ///
     /// @param text the whole argument, for the error message
     private static int port(String text, String port) {
         if (!port.matches("[0-9]{1,5}")
@@ -47,7 +45,7 @@ public record MirrorSource(String host, int quorumPort, int clientPort) {
                         + " zk-1:2888:2181");
     }
 
-    /// Returns the address for links, as people know it.
+    /// Returns the quorum address, by which users know the server.
     @Override
     public String toString() {
         return new Endpoint(host, quorumPort).toString();

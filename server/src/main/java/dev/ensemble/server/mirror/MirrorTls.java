@@ -38,7 +38,7 @@ record MirrorTls(@Nullable Tls tls) {
         }
     }
 
-    /// Returns the connection, encrypted if it has to be.
+    /// Returns the connection, encrypted if TLS is configured.
     ///
     /// @throws IOException if the handshake fails, or the certificate is for another host
     Socket secure(Socket connected, MirrorSource source) throws IOException {
@@ -59,8 +59,9 @@ record MirrorTls(@Nullable Tls tls) {
         return socket;
     }
 
-    /// Returns a host, and what the resolver makes of its name. A certificate often has the full
-    /// name of a pod, `zk-0.zk.shop.svc.cluster.local`, and the configuration a short one.
+    /// Returns a host name, and its expansions with the resolver's search domains. A certificate
+    /// often has the full name of a pod, `zk-0.zk.shop.svc.cluster.local`, and the configuration a
+    /// short one.
     ///
     /// @param resolver text of `/etc/resolv.conf`
     static List<String> fullNames(String host, String resolver) {
@@ -81,11 +82,11 @@ record MirrorTls(@Nullable Tls tls) {
         try {
             return Files.readString(RESOLVER);
         } catch (IOException _) {
-            return ""; // Other systems have none.
+            return ""; // Some operating systems have no such file.
         }
     }
 
-    /// Returns why a connection has failed, for people.
+    /// Explains to the user why a connection has failed.
     ///
     /// @param answered whether the leader has sent anything
     String explain(IOException failure, boolean answered) {
@@ -94,7 +95,7 @@ record MirrorTls(@Nullable Tls tls) {
             return reason;
         }
         if (tls == null) {
-            // A server that takes only TLS closes other connections without an answer.
+            // A server that accepts only TLS closes other connections without a reply.
             return isEnd(failure)
                     ? reason
                             + ". If it has sslQuorum=true, the mirror needs a certificate (--tls,"

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// The syncs that ZooKeeper's leader has not answered, in order: those of clients, and the barriers
-/// of a cut. Not thread-safe; a part of [ForwardedRequests].
+/// of a cutover. Not thread-safe; a part of [ForwardedRequests].
 final class PendingSyncs {
     /// Connection number of barriers, which belong to no client.
     private static final long BARRIER = Long.MIN_VALUE;
@@ -44,7 +44,8 @@ final class PendingSyncs {
         return passedBarrier >= barrier;
     }
 
-    /// Takes the leader's answer to the oldest sync, and returns the reply for a client, if any.
+    /// Handles the leader's response to the oldest sync, and returns the reply for a client, if
+    /// any.
     List<Output> answered() {
         Input.Sync sync = syncs.poll();
         if (sync == null) {

@@ -30,12 +30,12 @@ final class PublishedTree {
         return tree.session(id) != null;
     }
 
-    /// Notes a version that the caller publishes.
+    /// Records a version that the caller publishes.
     void set(Tree next) {
         tree = next;
     }
 
-    /// Returns the reply to a write that the leader must not get.
+    /// Returns the reply to a write that must not be forwarded to the leader.
     Output rejected(Input.Write write, Code code) {
         return new Output.Published(
                 unchanged(write.session(), code, List.of()), write.connection(), write.number());

@@ -55,7 +55,7 @@ public final class ServerAddresses {
         return configuration
                 .lines()
                 .filter(line -> line.startsWith("server."))
-                // Ids do not matter, and ZooKeeper allows more of them.
+                // Ids do not matter here, and ZooKeeper allows a wider range.
                 .map(line -> MemberLine.parse("1", line.substring(line.indexOf('=') + 1).strip()))
                 .filter(server ->
                         server.addresses().stream()

@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Answer of a ZooKeeper server to `srvr`, the one four-letter command that is always open.
+/// A ZooKeeper server's response to `srvr`, the only four-letter command that is always enabled.
 ///
 /// @param mode `leader`, `follower`, `observer` or `standalone`; empty if the server has no leader
-/// @param clients number of connected clients, without the one that asks
-/// @param isEnsemble whether a member or a mirror has answered in place of a ZooKeeper server
+/// @param clients number of connected clients, excluding the one that asks
+/// @param isEnsemble whether a member or a mirror has responded instead of a ZooKeeper server
 public record ServerReport(String mode, long zxid, int clients, boolean isEnsemble) {
     ServerReport(String mode, long zxid, int clients) {
         this(mode, zxid, clients, false);
@@ -57,12 +57,12 @@ public record ServerReport(String mode, long zxid, int clients, boolean isEnsemb
     private static final int ATTEMPTS = 5;
     private static final long RETRY_MILLIS = 100;
 
-    /// @throws IOException if there is no answer, or it is not the one of a ZooKeeper server
+    /// @throws IOException if there is no response, or it is not that of a ZooKeeper server
     static ServerReport ask(String host, int clientPort) throws IOException {
         return parse(command(host, clientPort, "srvr"));
     }
 
-    /// Returns the answer to a four-letter command.
+    /// Returns the response to a four-letter command.
     static String command(String host, int clientPort, String word) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, clientPort), TIMEOUT_MILLIS);
@@ -73,10 +73,10 @@ public record ServerReport(String mode, long zxid, int clients, boolean isEnsemb
         }
     }
 
-    /// Asks a server that may end at any moment. One that ends before its answer closes the
+    /// Queries a server that may exit at any moment. One that exits before it responds closes the
     /// connection, and refuses the next one.
     ///
-    /// @return null if nobody listens at this port
+    /// @return null if nothing listens on this port
     static @Nullable ServerReport askIfRunning(String host, int clientPort)
             throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
@@ -85,7 +85,7 @@ public record ServerReport(String mode, long zxid, int clients, boolean isEnsemb
             } catch (ConnectException _) {
                 return null;
             } catch (SocketTimeoutException e) {
-                throw e; // The server stands still.
+                throw e; // The server hangs.
             } catch (IOException e) {
                 if (attempt == ATTEMPTS) {
                     throw e;

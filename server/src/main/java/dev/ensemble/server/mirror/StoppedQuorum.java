@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// Finds out how many servers of a ZooKeeper ensemble have ended, and when the others can commit
-/// nothing.
+/// Determines how many servers of a ZooKeeper ensemble have stopped, and when the others can no
+/// longer commit.
 final class StoppedQuorum {
     private static final long CHECK_MILLIS = 1000;
 
@@ -29,9 +29,9 @@ final class StoppedQuorum {
         this.electionPorts = List.copyOf(electionPorts);
     }
 
-    /// @param configuration lines `server.N` of the ensemble, from its leader
+    /// @param configuration the ensemble's `server.N` lines, from its leader
     /// @param leader host of the leader, which may name itself by a wildcard address
-    /// @throws IllegalArgumentException if the lines do not say what is needed
+    /// @throws IllegalArgumentException if the lines lack the required information
     static StoppedQuorum of(ZooKeeperServers servers, String configuration, String leader) {
         var ports = new ArrayList<List<Endpoint>>();
         for (String line : configuration.lines().toList()) {
@@ -39,7 +39,7 @@ final class StoppedQuorum {
                 throw new IllegalArgumentException("its servers have groups or weights");
             }
             if (line.startsWith("server.")) {
-                // Ids do not matter, and ZooKeeper allows more of them.
+                // Ids do not matter here, and ZooKeeper allows a wider range.
                 String value = line.substring(line.indexOf('=') + 1).strip();
                 QuorumConfig.Server server = MemberLine.parse("1", value);
                 if (server.role() == QuorumConfig.Role.PARTICIPANT) {
@@ -58,8 +58,9 @@ final class StoppedQuorum {
         return new StoppedQuorum(servers, ports);
     }
 
-    /// Returns one election port of each server that may be running. A server has stopped only if
-    /// all of its addresses say so: it does not listen on one that was down when it started.
+    /// Returns one election port of each server that may be running. A server counts as stopped
+    /// only if all of its addresses indicate that: it does not listen on one that was down when it
+    /// started.
     List<Endpoint> running() {
         return electionPorts.stream()
                 .filter(ports -> ports.stream().anyMatch(servers::mayRun))
@@ -67,7 +68,7 @@ final class StoppedQuorum {
                 .toList();
     }
 
-    /// Returns the number of servers that can just commit.
+    /// Returns the smallest number of servers that can commit.
     int majority() {
         return electionPorts.size() / 2 + 1;
     }
@@ -77,11 +78,11 @@ final class StoppedQuorum {
         return running.size() < majority();
     }
 
-    /// Waits until the servers that run meet a condition.
+    /// Waits until the running servers meet a condition.
     ///
-    /// @param clientPorts ports of the servers for clients. A connection to each of them shows at
-    ///   once when a server ends
-    /// @return false if that takes longer
+    /// @param clientPorts the servers' client ports. A connection to each of them shows at once
+    ///     when a server exits
+    /// @return false on timeout
     boolean await(
             Predicate<List<Endpoint>> condition, List<Endpoint> clientPorts, long timeoutNanos)
             throws InterruptedException {

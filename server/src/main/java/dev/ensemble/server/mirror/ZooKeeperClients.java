@@ -7,10 +7,10 @@ import dev.ensemble.server.memory.HeapLayout;
 import java.io.IOException;
 import java.util.List;
 
-/// The clients of one running ZooKeeper server, as far as it tells. The member that replaces it
-/// needs heap for them.
+/// The clients of one running ZooKeeper server, as far as it reports them. The member that replaces
+/// it needs heap for them.
 ///
-/// @param watches [#UNKNOWN] unless the server answers `mntr`
+/// @param watches [#UNKNOWN] unless the server responds to `mntr`
 public record ZooKeeperClients(long watches, long connections) {
     private static final long UNKNOWN = -1;
 
@@ -60,13 +60,14 @@ public record ZooKeeperClients(long watches, long connections) {
                 Math.max(watches, other.watches), Math.max(connections, other.connections));
     }
 
-    /// Counts at least a member's part of these sessions as connections.
+    /// Counts at least one member's share of these sessions as connections.
     public ZooKeeperClients withSessions(int sessions, Config config) {
         int members = Math.max(1, config.membership().declared().members().size());
         return max(new ZooKeeperClients(UNKNOWN, Math.ceilDiv(sessions, members)));
     }
 
-    /// ZooKeeper does not tell which connections use TLS. With a port for it, all may.
+    /// ZooKeeper does not report which connections use TLS. If there is a TLS port, all of them
+    /// may.
     public HeapLayout.Clients onMember(Config config) {
         boolean hasTls = config.tls().secureEndpoint() != null;
         return new HeapLayout.Clients(

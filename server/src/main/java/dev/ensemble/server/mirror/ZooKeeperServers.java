@@ -10,12 +10,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 
-/// The servers of a ZooKeeper ensemble, as a mirror reaches them, and the time that passes.
+/// A mirror's access to the servers of a ZooKeeper ensemble, and its clock.
 ///
-/// An interface, so that a simulation can let anything happen between two packets;
-/// [ZooKeeperSockets] is the real one.
+/// An interface, so that a simulation can inject any fault between two packets; [ZooKeeperSockets]
+/// is the real implementation.
 interface ZooKeeperServers {
-    /// A connection to the port of a server at which only a leader listens.
+    /// A connection to a server's quorum port, on which only a leader listens.
     interface Connection extends Closeable {
         /// Connects. Called once, before the streams are used.
         void open() throws IOException;
@@ -24,16 +24,16 @@ interface ZooKeeperServers {
 
         OutputStream out() throws IOException;
 
-        /// Ends the connection, or the attempt to open it. Any thread.
+        /// Closes the connection, or cancels the attempt to open it. Any thread.
         @Override
         void close() throws IOException;
     }
 
-    /// Shows when a server ends.
+    /// Detects when a server exits.
     interface EndWatch extends AutoCloseable {
-        /// Waits until one of the servers ends.
+        /// Waits until one of the servers exits.
         ///
-        /// @return false if none did within this time
+        /// @return false on timeout
         boolean await(long millis) throws InterruptedException;
 
         @Override
@@ -43,31 +43,30 @@ interface ZooKeeperServers {
     /// Returns a connection that is not open yet.
     Connection connection(MirrorSource server);
 
-    /// Returns why a connection has failed, for people.
+    /// Explains to the user why a connection has failed.
     ///
     /// @param answered whether the leader has sent anything
     String explain(IOException failure, boolean answered);
 
     /// Asks a server for its state. Called by the mirror's thread only, before it connects.
     ///
-    /// @throws IOException if there is no answer, or it is not the one of a ZooKeeper server
+    /// @throws IOException if there is no response, or it is not that of a ZooKeeper server
     ServerReport ask(MirrorSource server) throws IOException;
 
-    /// Asks a server that may end at any moment for its state.
+    /// Asks for the state of a server that may exit at any moment.
     ///
-    /// @return null if nobody listens at this port
+    /// @return null if nothing listens on this port
     @Nullable ServerReport askIfRunning(Endpoint clientPort)
             throws IOException, InterruptedException;
 
-    /// Returns whether a server may be running. Every running server listens at its port for
-    /// elections. Only a refused connection counts as its end: a server that cannot be reached may
-    /// be running.
+    /// Returns whether a server may be running. Every running server listens on its election port.
+    /// Only a refused connection shows that it has stopped: an unreachable server may be running.
     boolean mayRun(Endpoint electionPort);
 
     /// Returns whether two names resolve to a common address.
     boolean isSameHost(String one, String other);
 
-    /// Watches servers by their ports for clients.
+    /// Watches servers through their client ports.
     EndWatch watch(List<Endpoint> clientPorts);
 
     /// Returns monotonic time.

@@ -127,13 +127,14 @@ final class ZooKeeperSockets implements ZooKeeperServers {
             socket.connect(electionPort.toSocketAddress(), PROBE_CONNECT_MILLIS);
             return true;
         } catch (ConnectException _) {
-            return false; // Refused: the host answers, and nobody listens.
+            return false; // Refused: the host is up, and nothing listens.
         } catch (IOException _) {
             return true;
         }
     }
 
-    /// Keeps a connection to each server, whose end shows at once that the server has ended.
+    /// Keeps a connection to each server. When it closes, that shows at once that the server has
+    /// exited.
     private static final class SocketWatch implements EndWatch {
         private final Semaphore ended = new Semaphore(0);
         private final List<Thread> watching;
@@ -155,7 +156,7 @@ final class ZooKeeperSockets implements ZooKeeperServers {
             watching.forEach(Thread::interrupt); // Closes its socket too.
         }
 
-        /// Waits until nobody listens at a port any more.
+        /// Waits until nothing listens on a port.
         private void awaitEnd(Endpoint port) {
             try {
                 while (true) {
@@ -167,12 +168,12 @@ final class ZooKeeperSockets implements ZooKeeperServers {
                         ended.release();
                         return;
                     } catch (IOException _) {
-                        // The next attempt shows whether the server has ended.
+                        // The next attempt shows whether the server has exited.
                     }
                     TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
                 }
             } catch (InterruptedException _) {
-                // The thread that waited for the answer has given up.
+                // The thread that waited for the result has given up.
             }
         }
     }

@@ -1,5 +1,5 @@
-/// Live migration: a mirror follows a running ZooKeeper ensemble, serves its clients and takes its
-/// place at the cutover. Start with [MirrorNode].
+/// Live migration: a mirror follows a running ZooKeeper ensemble, serves its clients and replaces
+/// it at the cutover. Start with [MirrorNode].
 @NullMarked
 package dev.ensemble.server.mirror;
 

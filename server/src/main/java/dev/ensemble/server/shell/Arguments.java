@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The parsed arguments of a command. Options may stand anywhere after its name.
+/// The parsed arguments of a command. Options may appear anywhere after its name.
 ///
 /// @param options values by letter; empty for options without a value
 /// @param words all other words, in order
 record Arguments(Map<Character, String> options, List<String> words) {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
 
-    /// Returns the words of a line; words in single or double quotes may contain blanks or be
+    /// Returns the words of a line; words in single or double quotes may contain spaces or be
     /// empty.
     static List<String> split(String line) {
         var words = new ArrayList<String>();
@@ -67,8 +67,8 @@ record Arguments(Map<Character, String> options, List<String> words) {
         return new Arguments(Map.copyOf(options), List.copyOf(words));
     }
 
-    /// Returns the short form of an option with a long name (`-file` becomes `-f`), if this command
-    /// has it with a value.
+    /// Returns the short form of a long option (`-file` becomes `-f`), if this command has that
+    /// option and it takes a value.
     private static String shortened(String word, String valued) {
         return switch (word) {
             case "-file", "-members", "-add", "-remove" ->

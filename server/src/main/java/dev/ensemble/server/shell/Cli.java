@@ -117,7 +117,7 @@ public final class Cli implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "-timeout " + timeoutMillis + ": it must be at least 1 ms");
         }
-        // Netty's buffers would load our logging library, which takes a third of the whole run and
+        // Netty's buffers would load our logging library, which takes a third of the run time and
         // has nothing to log.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         Client.Options options = new Client.Options(tls(), readOnly, login(), sasl.isExplicit());

@@ -18,7 +18,6 @@ record CliCommand(
         int least,
         int most,
         Action action) {
-    /// The command's code.
     interface Action {
         void run(Shell shell, Arguments arguments)
                 throws IOException, RefusedException, UsageException;

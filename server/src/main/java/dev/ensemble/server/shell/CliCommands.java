@@ -193,7 +193,7 @@ public final class CliCommands {
     }
 
     /// Removes the watches of all kinds without -c or -d, or with -a. Ignores -l, which removes
-    /// watches locally without a connection: here the server always does it.
+    /// watches locally without a connection: here the server always removes them.
     private static void removeWatches(Shell shell, Arguments args)
             throws IOException, RefusedException, UsageException {
         int type = args.has('c') ? 1 : args.has('d') ? 2 : 3;

@@ -70,7 +70,7 @@ final class InteractiveShell {
         String parent = slash == 0 ? "/" : word.substring(0, slash);
         for (String child : shell.children(parent)) {
             String path = (slash == 0 ? "/" : parent + "/") + child;
-            // The candidate may go on with a child, so it is not a complete word.
+            // The candidate may continue with a child, so it is not a complete word.
             candidates.add(new Candidate(path, path, null, null, null, null, false));
         }
     }

@@ -105,7 +105,7 @@ final class MembershipCommands {
         return members;
     }
 
-    /// Returns the expected version of the present configuration, given in hexadecimal; -1: any.
+    /// Returns the expected version of the current configuration, given in hexadecimal; -1: any.
     private static long version(Arguments args) throws UsageException {
         String version = args.options().get('v');
         if (version == null) {

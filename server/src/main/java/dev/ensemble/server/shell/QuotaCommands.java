@@ -113,7 +113,7 @@ final class QuotaCommands {
                 "-" + option + " " + text + ": a quota must be an integer of at least 0");
     }
 
-    /// Refuses a quota above or below another one: at most one quota may apply to a znode.
+    /// Rejects a quota above or below another one: at most one quota may apply to a znode.
     private static void refuseNested(Shell shell, String path)
             throws IOException, RefusedException, UsageException {
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
@@ -187,7 +187,7 @@ final class QuotaCommands {
         shell.ask(new Request.SetData(at + LIMITS, data, -1), at + LIMITS);
     }
 
-    /// Deletes this znode and its parents, as far as they have no other children.
+    /// Deletes this znode, and its ancestors as long as they have no other children.
     private static void trim(Shell shell, String path) throws IOException, RefusedException {
         String at = path;
         while (!at.equals(ROOT) && children(shell, at).isEmpty()) {

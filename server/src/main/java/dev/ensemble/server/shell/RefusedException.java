@@ -5,7 +5,7 @@ import dev.ensemble.server.shell.client.Response;
 
 import java.io.Serial;
 
-/// The server has refused a request. The message is the one of `zkCli.sh`.
+/// The server has rejected a request. The message is that of `zkCli.sh`.
 final class RefusedException extends Exception {
     @Serial private static final long serialVersionUID = 1;
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// The options with which `ensemble cli` logs in by SASL.
+/// The options with which `ensemble cli` logs in through SASL.
 final class SaslOptions {
     private static final Pattern PROPERTY = Pattern.compile("(?:^|\\s)-D([^=\\s]+)=(\\S*)");
 

@@ -100,7 +100,7 @@ public final class Shell implements AutoCloseable {
         }
     }
 
-    /// Ends the session.
+    /// Closes the session.
     @Override
     public void close() {
         if (client != null) {
@@ -181,7 +181,7 @@ public final class Shell implements AutoCloseable {
         out.println(line);
     }
 
-    /// Prints a line that `zkCli.sh` writes to standard error although it is no error.
+    /// Prints a line that `zkCli.sh` writes to standard error although it is not an error.
     void note(String line) {
         err.println(line);
     }

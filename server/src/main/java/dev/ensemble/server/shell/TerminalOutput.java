@@ -16,8 +16,8 @@ public final class TerminalOutput extends PrintStream {
         super(to, true, UTF_8);
     }
 
-    /// Returns the output for this stream; control characters are passed on unless a terminal shows
-    /// them.
+    /// Returns the output for this stream; control characters pass through unless the stream is a
+    /// terminal.
     static PrintStream of(PrintStream to) {
         return Text.terminal() != null ? new TerminalOutput(to) : new PrintStream(to, true, UTF_8);
     }

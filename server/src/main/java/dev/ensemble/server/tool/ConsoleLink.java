@@ -49,13 +49,13 @@ public final class ConsoleLink implements Callable<Integer> {
             description = "How long the access lasts: 1 to 60 minutes, 60 by default.")
     private int minutes = MAX_MINUTES;
 
-    /// For the kubectl plugin, which keeps the secret to itself: the arguments of a command in a
-    /// pod appear in the API server's audit log.
+    /// For the kubectl plugin, which passes only the hash of the secret: the arguments of a command
+    /// in a pod appear in the API server's audit log.
     @Option(names = "--sha256", hidden = true)
     private @Nullable String secretHash;
 
-    /// With `--sha256`: the secret goes into a link. Otherwise it works without an exchange, which
-    /// the plugin's other commands need, also those of earlier releases.
+    /// With `--sha256`: the secret goes into a link. Otherwise it is usable without an exchange,
+    /// which the plugin's other commands need, including those of earlier releases.
     @Option(names = "--single-use", hidden = true)
     private boolean singleUse;
 

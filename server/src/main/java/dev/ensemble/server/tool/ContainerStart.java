@@ -38,7 +38,8 @@ final class ContainerStart {
         return new ImageConfig(new Variables(System.getenv()), ROOT).file();
     }
 
-    /// Returns whether the environment is meant for one of ZooKeeper's images, or this is ours.
+    /// Returns whether the environment is meant for one of ZooKeeper's images, or this is
+    /// Ensemble's own image.
     static boolean isIntended() {
         return System.getenv("ENSEMBLE_IMAGE") != null
                 || !new Variables(System.getenv()).unread().isEmpty();
@@ -108,7 +109,7 @@ final class ContainerStart {
             logs = image.defaultLogDirOfZooKeeper();
         }
         // An interrupted import has written neither of these, and is repeated. A finished one never
-        // is: if the member's data is missing, ZooKeeper's old files must not take its place.
+        // is: if the member's data is missing, ZooKeeper's old files must not replace it.
         if (Files.exists(config.dataLogDir().resolve("data/identity"))
                 || ZooKeeperDataGuard.blocker(config).isBlocked()
                 || !ZooKeeperDataDir.existsIn(config.dataDir(), logs)) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 
 import java.util.ServiceLoader;
 
-/// The command `ensemble` of the server, with all its subcommands.
+/// The server's `ensemble` command, with all its subcommands.
 @Command(
         name = "ensemble",
         description = "A coordination service that speaks ZooKeeper's client protocol.",
@@ -75,7 +75,7 @@ public final class EnsembleCommand implements Runnable {
         return withZkServerHints(CommandFailure.reportedBy(line));
     }
 
-    /// Makes a program name what replaces the commands of `zkServer.sh`.
+    /// Makes a program respond to the commands of `zkServer.sh` with a hint at their replacement.
     public static CommandLine withZkServerHints(CommandLine program) {
         IParameterExceptionHandler usual = program.getParameterExceptionHandler();
         return program.setParameterExceptionHandler((e, args) -> {

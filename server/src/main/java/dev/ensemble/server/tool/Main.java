@@ -39,7 +39,7 @@ public final class Main {
                 : args;
     }
 
-    /// Rejects arguments that would be stored as other bytes than were typed.
+    /// Rejects arguments that would be stored as different bytes from those typed.
     static void checkEncoding(String[] args, Charset decodedWith) {
         for (int i = 0; i < args.length; i++) {
             if (!decodedWith.equals(StandardCharsets.UTF_8)

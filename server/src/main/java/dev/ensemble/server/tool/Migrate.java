@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 
-/// `ensemble migrate`: replaces the ZooKeeper server of this host, or goes back to it.
+/// `ensemble migrate`: replaces the ZooKeeper server of this host, or rolls back to it.
 @Command(
         name = "migrate",
         description = {

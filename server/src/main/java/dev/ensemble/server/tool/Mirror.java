@@ -46,7 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// `ensemble mirror`: follows a running ZooKeeper ensemble, and takes its place.
+/// `ensemble mirror`: follows a running ZooKeeper ensemble, and replaces it.
 @Command(
         name = "mirror",
         description = "Mirrors a running ZooKeeper ensemble, and replaces it on request.",
@@ -58,26 +58,26 @@ final class Mirror implements Runnable {
     private static final int HTTP_NOT_FOUND = 404;
     private static final int HTTP_TOO_EARLY = 425;
 
-    /// Result in place of an exit code: the ZooKeeper servers still run, and the request must be
-    /// repeated.
+    /// Returned instead of an exit code: the ZooKeeper servers are still running, and the request
+    /// must be retried.
     private static final int WAITING = -1;
 
     /// Time that one request waits. The admin port closes a connection that is silent for longer.
     private static final int WAIT_SECONDS = 10;
 
-    /// Advice for a mirror that has ended in a cut. ZooKeeper servers that start before it may
-    /// commit what the new ensemble lacks.
+    /// Advice for a mirror that has exited during a cutover. ZooKeeper servers that start before it
+    /// may commit writes that the new ensemble lacks.
     private static final String AFTER_END =
             ". If it has exited, start it again with the same command,"
                     + " before any ZooKeeper server. 'ensemble mirror status' then"
                     + " shows whether the cutover is done";
 
-    /// How long the command watches for a ZooKeeper server that restarts after the cut.
+    /// How long the command watches for a ZooKeeper server that restarts after the cutover.
     private static final Duration RESTART_TIME = Duration.ofSeconds(10);
 
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(10);
 
-    /// The last checks wait up to 10 s for the mirror to have everything.
+    /// The last checks wait up to 10 s for the mirror to catch up.
     private static final Duration CUT_TIMEOUT = Duration.ofSeconds(60);
 
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -88,7 +88,6 @@ final class Mirror implements Runnable {
                 spec.commandLine(), "Missing subcommand: start, status or cut");
     }
 
-    /// `ensemble mirror start`.
     @Command(
             name = "start",
             description = {
@@ -190,7 +189,7 @@ final class Mirror implements Runnable {
             return Config.mirrorTls(tls);
         }
 
-        /// Mirrors until the cut, then runs the member.
+        /// Mirrors until the cutover, then runs the member.
         private static int mirror(
                 Config config, List<MirrorSource> sources, MirrorCredentials credentials)
                 throws StartFailure, IOException {
@@ -202,7 +201,7 @@ final class Mirror implements Runnable {
             try {
                 Runtime.getRuntime().removeShutdownHook(stop);
             } catch (IllegalStateException _) {
-                return ExitCode.UNEXPECTED_ERROR.number(); // The hook ends the process.
+                return ExitCode.UNEXPECTED_ERROR.number(); // The shutdown hook halts the process.
             }
             node.close();
             if (code != ExitCode.NORMAL) {
@@ -215,7 +214,7 @@ final class Mirror implements Runnable {
                             () -> watching(sources, ServerNode.startAfterMirror(config, clients)));
         }
 
-        /// Runs a member whose cut happened before this start.
+        /// Runs a member whose cutover happened before this start.
         private static int resume(
                 Config config, List<MirrorSource> sources, MirrorCredentials credentials)
                 throws StartFailure, IOException {
@@ -241,7 +240,6 @@ final class Mirror implements Runnable {
         }
     }
 
-    /// `ensemble mirror status`.
     @Command(
             name = "status",
             description = "Prints the state of the mirror on this host.",
@@ -273,7 +271,6 @@ final class Mirror implements Runnable {
         }
     }
 
-    /// `ensemble mirror cut`.
     @Command(
             name = "cut",
             description = {
@@ -340,7 +337,7 @@ final class Mirror implements Runnable {
             }
             long start = System.nanoTime();
             int waiting = WAITING;
-            int seconds = 1; // The first answer says what to do.
+            int seconds = 1; // The first response tells the user what to do.
             while (waiting == WAITING) {
                 waiting = cut("?whenStopped=" + seconds);
                 seconds = WAIT_SECONDS;
@@ -392,8 +389,8 @@ final class Mirror implements Runnable {
                     });
         }
 
-        /// Fails if ZooKeeper regains its quorum, because a supervisor has restarted a server. Its
-        /// leader gives up within a tick otherwise.
+        /// Fails if ZooKeeper regains its quorum, because a supervisor has restarted a server.
+        /// Otherwise its leader steps down within a tick.
         private static ExitCode checkStaysStopped(List<?> servers) {
             List<Endpoint> ports = servers.stream().map(each -> Endpoint.parse("" + each)).toList();
             long start = System.nanoTime();
@@ -417,7 +414,7 @@ final class Mirror implements Runnable {
         }
     }
 
-    /// Prints the answer of the mirror on this host.
+    /// Prints the response of the mirror on this host.
     private interface Printer {
         ExitCode print(Map<String, Object> answer);
     }
@@ -427,7 +424,8 @@ final class Mirror implements Runnable {
         return ask(config, method, path, silence, _ -> {}, printer);
     }
 
-    /// @param stillRunning takes the answer while the ZooKeeper servers still run: what to do next
+    /// @param stillRunning receives the response while the ZooKeeper servers are still running:
+    ///     what to do next
     private static int ask(
             Path config,
             String method,

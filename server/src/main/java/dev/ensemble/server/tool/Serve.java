@@ -86,7 +86,7 @@ final class Serve implements Callable<Integer> {
                             + " mention it.")
     private @Nullable String keys;
 
-    /// The id of this member, if the file `myid` in the data folder does not contain it.
+    /// The id of this member, if the file `myid` in the data directory does not contain it.
     static final class Identity {
         @Option(
                 names = "--myid",
@@ -97,7 +97,7 @@ final class Serve implements Callable<Integer> {
         @ArgGroup(exclusive = false)
         private @Nullable Pod pod;
 
-        /// @throws IllegalArgumentException if these options do not belong together
+        /// @throws IllegalArgumentException if this combination of options is invalid
         private static Identity of(Map<String, String> values) {
             var identity = new Identity();
             if (values.keySet().equals(Set.of("--myid"))) {
@@ -208,7 +208,7 @@ final class Serve implements Callable<Integer> {
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }
 
-    /// Runs a member until the process is told to stop. {@return the exit code if it cannot start}
+    /// Runs a member until the process is told to stop. Returns the exit code if it cannot start.
     static int run(Config config, @Nullable QuorumLossRecovery rescue) {
         return run(() -> ServerNode.start(config, rescue));
     }
@@ -218,7 +218,7 @@ final class Serve implements Callable<Integer> {
         ServerNode start() throws StartFailure;
     }
 
-    /// Runs a member until the process is told to stop. {@return the exit code if it cannot start}
+    /// Runs a member until the process is told to stop. Returns the exit code if it cannot start.
     static int run(Start start) {
         JvmOptions.warnAboutIgnored();
         ServerNode node;
@@ -237,7 +237,7 @@ final class Serve implements Callable<Integer> {
         return code.number();
     }
 
-    /// Waits until the member ends by itself, and meanwhile returns unused memory.
+    /// Waits until the member stops by itself, and meanwhile releases unused memory.
     private static ExitCode awaitEnd(ServerNode node) {
         var memory = new IdleMemory();
         var ended = new CountDownLatch(1);
@@ -252,7 +252,7 @@ final class Serve implements Callable<Integer> {
         return node.ended().join();
     }
 
-    /// Ends the process as soon as any thread fails, since it would look alive without working.
+    /// Halts the process as soon as any thread fails, since it would look alive without working.
     static void endWithAnyThread() {
         Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> {
             try {

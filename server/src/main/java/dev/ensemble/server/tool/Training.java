@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 public final class Training {
     private static final int MEMBERS = 3;
 
-    /// Batches of requests for each member. More of them make no start faster.
+    /// Batches of requests for each member. More would not make startup faster.
     private static final int BATCHES = 20;
 
     private static final int IN_FLIGHT = 16;
@@ -56,7 +56,7 @@ public final class Training {
         } finally {
             delete(folder);
         }
-        System.exit(0); // Threads of clients may still run.
+        System.exit(0); // Client threads may still be running.
     }
 
     private void run() throws Exception {

@@ -160,8 +160,8 @@ final class BackupIT {
         }
     }
 
-    /// A leader refuses where there are other voters. Alone it is the only member that is always in
-    /// sync. Observers never refuse.
+    /// A leader rejects the request if there are other voters. As the only voter it is the only
+    /// member that is always in sync. Observers never reject it.
     private static void assertGivesBackup(MemberProcesses members, int id) throws Exception {
         HttpResponse<String> answer =
                 members.send(
@@ -189,7 +189,7 @@ final class BackupIT {
         }
     }
 
-    /// A caller without a token gets no backup, and a leader gives one only if the caller has no
+    /// A caller without a token gets no backup, and a leader provides one only if the caller has no
     /// choice.
     private void refusals(MemberProcesses members, int leader, int follower) throws Exception {
         assertEquals(401, members.get(follower, "/v1/backup").statusCode());

@@ -101,8 +101,8 @@ final class Browser implements AutoCloseable {
         return String.valueOf(driver.executeScript("return " + expression));
     }
 
-    /// Returns the visible text of all elements that match a CSS selector, each run of white space
-    /// as one blank.
+    /// Returns the visible text of all elements that match a CSS selector, with each run of
+    /// whitespace collapsed to one space.
     String text(String selector) {
         Object text =
                 driver.executeScript(
@@ -164,7 +164,7 @@ final class Browser implements AutoCloseable {
                     } catch (WebDriverException _) {
                         holds = false;
                     }
-                    Thread.sleep(holds ? 0 : 150); // Each look costs the browser a layout.
+                    Thread.sleep(holds ? 0 : 150); // Each check costs the browser a layout.
                     return holds;
                 },
                 PATIENCE.toSeconds(),

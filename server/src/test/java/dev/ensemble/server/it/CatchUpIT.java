@@ -27,11 +27,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Members that were stopped for longer than their leader's log in memory reaches catch up from the
-/// log on disk, while clients write as fast as they can.
+/// Members that have fallen behind their leader's in-memory log catch up from the log on disk,
+/// while clients write as fast as they can.
 ///
-/// Prints the speed of the catch-up, the rate of the writes before and during it, and the leader's
-/// processor time. `docs/dev/testing.md` describes longer runs.
+/// Prints the speed of the catch-up, the write rate before and during it, and the leader's CPU
+/// time. `docs/dev/testing.md` describes longer runs.
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class CatchUpIT {
@@ -62,7 +62,7 @@ final class CatchUpIT {
 
     /// Measurements of a period.
     ///
-    /// @param cpuNanos processor time of the leader
+    /// @param cpuNanos CPU time of the leader
     private record Span(long writes, long nanos, long cpuNanos) {
         double rate() {
             return writes * 1e9 / nanos;
@@ -112,7 +112,7 @@ final class CatchUpIT {
         long began = System.nanoTime();
         long then = written.get();
         long cpu = cpuNanos(members, leader);
-        // The condition is checked seldom, since each request costs a member as much as many
+        // The condition is checked rarely, since each request costs a member as much as many
         // writes.
         members.await("writes", () -> stop.await(500, TimeUnit.MILLISECONDS) || end.holds(), 900);
         return new Span(

@@ -34,16 +34,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
-/// One fault after another under the load of ZooKeeper clients. A fault of a minority must not stop
-/// the service, and no fault may lose an acknowledged write or apply a write twice
-/// ([CheckedClients] detects both). [Porcupine] then checks the clients' history, where Go is
+/// Injects one fault after another under the load of ZooKeeper clients. A fault of a minority must
+/// not stop the service, and no fault may lose an acknowledged write or apply a write twice
+/// ([CheckedClients] detects both). [Porcupine] then checks the clients' history, if Go is
 /// installed. Followers must commit early between any two faults, so the history covers early
 /// commits too.
 ///
-/// By default each fault happens once to three members, and a third of them to five;
-/// `ENSEMBLE_TEST_EFFORT` multiplies the number. On Maven's command line
+/// By default each fault is injected once into an ensemble of three, and a third of them into one
+/// of five; `ENSEMBLE_TEST_EFFORT` multiplies the number. On Maven's command line
 /// `-Densemble.chaosSeconds=N` runs each size for N seconds instead, and `-Densemble.chaosSeed=N`
-/// repeats an order of faults.
+/// replays an order of faults.
 @Timeout(3600)
 final class ChaosIT {
     private static final Logger LOG = LoggerFactory.getLogger(ChaosIT.class);
@@ -144,7 +144,7 @@ final class ChaosIT {
         return String.valueOf(status.get("warnings")).contains("is paused");
     }
 
-    /// Follows the metric `early_commit_count` of all members.
+    /// Tracks the metric `early_commit_count` of all members.
     private static final class EarlyCommits {
         private final MemberProcesses members;
         private final CheckedClients load;
@@ -277,7 +277,7 @@ final class ChaosIT {
         /// Creates large ephemerals until there are `most` or one is rejected, and closes their
         /// session.
         ///
-        /// @param check gets the number of znodes that were created
+        /// @param check receives the number of znodes that were created
         @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
         private void withBulkData(int most, IntConsumer check) throws Exception {
             try (ZooKeeper client = TestClients.connect(members.connectString())) {
@@ -333,7 +333,7 @@ final class ChaosIT {
             }
         }
 
-        /// Waits until the clients have completed some writes in spite of the present fault.
+        /// Waits until the clients have completed some writes despite the current fault.
         private void goOn() throws InterruptedException {
             workers.awaitWrites(members, 30);
         }

@@ -29,10 +29,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// ZooKeeper clients that write and read while members fail, and check every answer.
+/// ZooKeeper clients that write and read while members fail, and check every reply.
 ///
-/// Each client has a znode that only it writes, one write after the other, each repeated until it
-/// is acknowledged. The znode's version counts its writes: a version that is too low shows a lost
+/// Each client has a znode that only it writes, one write at a time, each retried until it is
+/// acknowledged. The znode's version counts its writes: a version that is too low shows a lost
 /// acknowledged write, and one that is too high shows a write that was applied twice. All clients
 /// also increment one shared counter by conditional writes, and its value is compared with the
 /// acknowledged increments. No session may see versions or zxids go back, whichever member it is
@@ -43,8 +43,8 @@ final class CheckedClients implements AutoCloseable {
     private static final String COUNTER = "/counter";
     private static final int PAUSE_MILLIS = 100;
 
-    /// Pause of the first client: a fault often meets one of its requests, and the processors are
-    /// left to the members, which the faults restart.
+    /// Pause of the first client: short enough that a fault often hits one of its requests, and
+    /// long enough to leave the CPUs to the restarting members.
     private static final int SHORT_PAUSE_MILLIS = 2;
 
     private final List<CheckedClient> checkedClients = new ArrayList<>();
@@ -66,7 +66,7 @@ final class CheckedClients implements AutoCloseable {
         checkedClients.forEach(Thread::start);
     }
 
-    /// Writes and reads one znode, and checks the answers.
+    /// Writes and reads one znode, and checks the replies.
     private final class CheckedClient extends Thread {
         private final ZooKeeper client;
         private final long session;
@@ -109,14 +109,13 @@ final class CheckedClients implements AutoCloseable {
                             byte[] zero = "0".getBytes(StandardCharsets.UTF_8);
                             return client.create(node, zero, ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
                         } catch (KeeperException.NodeExistsException _) {
-                            return node; // Another client, or an interrupted attempt, has created
-                            // the znode.
+                            return node; // Created by another client or an interrupted attempt.
                         }
                     },
                     () -> {});
         }
 
-        /// Repeats a request after a lost connection, the only error that a failing member may
+        /// Retries a request after a lost connection, the only error that a failing member may
         /// cause.
         private <T> T retried(Request<T> request, Runnable onLoss)
                 throws KeeperException, InterruptedException {
@@ -260,7 +259,7 @@ final class CheckedClients implements AutoCloseable {
                     () -> ephemeral + " has gone with its session: " + own);
         }
 
-        /// Checks the values through another client, which is connected to one certain member.
+        /// Checks the values through another client, which is connected to one specific member.
         private void checkOn(ZooKeeper other, int member) throws Exception {
             Stat stat = other.exists(path, false);
             assertTrue(
@@ -283,7 +282,7 @@ final class CheckedClients implements AutoCloseable {
         return history.requests();
     }
 
-    /// Waits until so many more writes are acknowledged, or a client has found an error.
+    /// Waits until this many more writes are acknowledged, or a client has found an error.
     void awaitWrites(MemberProcesses members, int count) throws InterruptedException {
         long enough = acknowledged.get() + count;
         members.await("acknowledged writes", () -> acknowledged.get() >= enough || haveFailed());
@@ -330,7 +329,7 @@ final class CheckedClients implements AutoCloseable {
         return checkedClients.stream().anyMatch(checkedClient -> checkedClient.failure != null);
     }
 
-    /// Ends the load, and compares the acknowledged writes with the data of every member.
+    /// Stops the load, and compares the acknowledged writes with the data of every member.
     void stopAndCheck(MemberProcesses members) throws Exception {
         stopping = true;
         for (CheckedClient checkedClient : checkedClients) {

@@ -61,7 +61,7 @@ final class CopiedDisksIT {
                 assertEquals(incarnation, identity(originals, 1).get("incarnation"));
                 copies.kill(1);
 
-                // These name only each other, and start while an original is down.
+                // These list only each other, and start while an original is down.
                 copies.configure(1, "");
                 originals.kill(1);
                 copies.start(1);

@@ -138,8 +138,8 @@ final class CuratorLocks {
         return null;
     }
 
-    /// Takes the leadership for a moment, again and again, and fails if another client has it at
-    /// the same time.
+    /// Repeatedly takes the leadership for a moment, and fails if another client has it at the same
+    /// time.
     private static final class LeadershipHolder extends LeaderSelectorListenerAdapter {
         private final AtomicInteger leaders;
         private final CountDownLatch turns = new CountDownLatch(4);

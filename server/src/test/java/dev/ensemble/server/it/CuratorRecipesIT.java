@@ -135,7 +135,7 @@ final class CuratorRecipesIT {
         held.put(data.getPath(), text(data.getData()));
     }
 
-    /// A persistent node must be created again after another client has deleted it.
+    /// A persistent node must be recreated after another client has deleted it.
     private static Void node(MemberProcesses members, CuratorFramework one, CuratorFramework two)
             throws Exception {
         try (var node =
@@ -165,7 +165,7 @@ final class CuratorRecipesIT {
                 assertTrue(added.increment().succeeded());
                 underWay.countDown();
             }
-            // After a lost answer the client has repeated the write, which the server then refused.
+            // After a lost reply the client retried the write, which the server then rejected.
             int last = toInt(two.getData().forPath("/count"));
             assertTrue(last >= changed && last <= ROUNDS, changed + " sets made " + last);
         }
@@ -188,7 +188,7 @@ final class CuratorRecipesIT {
 
         @Override
         public void stateChanged(CuratorFramework client, ConnectionState state) {
-            // The queue continues by itself.
+            // The queue recovers by itself.
         }
     }
 
@@ -204,10 +204,11 @@ final class CuratorRecipesIT {
         }
     }
 
-    /// Every item that is put into the queue must come out. Curator locks an item by an ephemeral
-    /// znode, and repeats the request after a lost connection. If the first request had succeeded,
-    /// Curator takes its own lock for that of another consumer, and leaves the item alone as long
-    /// as the session lives. So each lost connection may leave one item behind, with any server.
+    /// Every item that is put into the queue must come out. Curator locks an item with an ephemeral
+    /// znode, and retries the request after a lost connection. If the first request had succeeded,
+    /// Curator mistakes its own lock for that of another consumer, and leaves the item alone as
+    /// long as the session lives. So each lost connection may leave one item behind, with any
+    /// server.
     private static Void queue(MemberProcesses members, CuratorFramework one, CuratorFramework two)
             throws Exception {
         var taken = new Taken();
@@ -247,7 +248,7 @@ final class CuratorRecipesIT {
         return null;
     }
 
-    /// A consumer repeats its delete after a lost connection. If the item is gone, Curator
+    /// A consumer retries its delete after a lost connection. If the item is gone, Curator
     /// attributes it to another consumer, so each loss may cost one item.
     private static Void simpleQueue(CuratorFramework from, CuratorFramework to) throws Exception {
         var lost = new AtomicInteger();
@@ -329,7 +330,7 @@ final class CuratorRecipesIT {
                 : List.of();
     }
 
-    /// Returns the answer; false while the znode does not exist.
+    /// Returns the result; false while the znode does not exist.
     private static Object ask(Callable<Object> question) {
         try {
             return question.call();

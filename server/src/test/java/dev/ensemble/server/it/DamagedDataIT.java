@@ -114,8 +114,8 @@ final class DamagedDataIT {
         }
     }
 
-    /// The volume is restored to its state before the last start. The test fails if a refused
-    /// member goes on asking, or if only the numbers of starts are compared.
+    /// The volume is restored to its state before the last start. The test fails if a rejected
+    /// member keeps retrying, or if only the start counters are compared.
     @Test
     void aDiskThatWentBackInTimeBeginsAnew() throws Exception {
         byte[] data = "kept".getBytes(StandardCharsets.UTF_8);
@@ -172,7 +172,7 @@ final class DamagedDataIT {
         }
     }
 
-    /// Returns where the log has the path of a znode; -1 if it does not.
+    /// Returns the offset of a znode's path in the log; -1 if it is not there.
     private static int offsetOf(MemberProcesses members, int id, int znode) {
         try {
             return Files.readString(segment(members, id), StandardCharsets.ISO_8859_1)

@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// For each of the [Incidents], one command names the cause. The command is sent to another member
-/// than the one that has seen the incident.
+/// For each of the [Incidents], one command names the cause. The command is sent to a different
+/// member from the one that has seen the incident.
 @Timeout(900)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DiagnosisIT {
@@ -44,8 +44,8 @@ final class DiagnosisIT {
         incidents.close();
     }
 
-    /// Repeats a command until its output has all the patterns: a busy member may miss a query, and
-    /// some findings need their incident to last.
+    /// Retries a command until its output matches all patterns: a busy member may miss a query, and
+    /// some findings appear only after their incident has lasted a while.
     private static void awaitOutput(int member, String command, String... patterns)
             throws InterruptedException {
         String[] arguments =

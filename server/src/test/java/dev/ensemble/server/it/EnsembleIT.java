@@ -93,14 +93,14 @@ final class EnsembleIT {
                 some.countDown();
             }
         } catch (KeeperException.ConnectionLossException _) {
-            // The connection was lost by the kill.
+            // The kill closed the connection.
         } catch (Exception e) {
             throw new AssertionError(e);
         }
     }
 
     /// The member rejoins first from the leader's log, which reaches back to the beginning, and
-    /// then by a snapshot, since a restarted leader has no log before its stored state.
+    /// then by a snapshot, since a restarted leader has no log before its checkpoint.
     @Test
     void aMemberThatLostItsDiskRejoinsByItself() throws Exception {
         try (var members = new MemberProcesses(folder, 3).startAll()) {
@@ -126,7 +126,7 @@ final class EnsembleIT {
         }
     }
 
-    /// Deletes the data of a follower, and waits until it has copied them.
+    /// Deletes the data of a follower, and waits until it has copied it again.
     ///
     /// @param snapshots number of snapshots that the leader has sent by then
     /// @return the follower

@@ -35,7 +35,8 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
 
     private static final int PIECE_BYTES = 64 << 10;
 
-    /// Pieces that one direction of a connection holds at most, so that a narrow link pushes back.
+    /// Maximum number of pieces that one direction of a connection buffers, so that a slow link
+    /// applies back pressure.
     private static final int PIECES_IN_FLIGHT = 16;
 
     /// How the links between members carry data, in each direction.
@@ -61,10 +62,10 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
-    /// Directions in which nothing arrives at present, though the connections stay open.
+    /// Directions in which nothing currently arrives, though the connections stay open.
     private final Set<Direction> silent = new HashSet<>();
 
-    /// Directions in which connections are refused at present.
+    /// Directions in which connections are currently refused.
     private final Set<Direction> cut = new HashSet<>();
 
     private volatile Shape shape = Shape.LOOPBACK;
@@ -159,7 +160,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
             relay(from, to, direction, direction);
             relay(to, from, direction.reverse(), direction);
         } catch (IOException _) {
-            close(from); // The member does not listen.
+            close(from); // The member is not listening.
         }
     }
 
@@ -236,7 +237,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         }
     }
 
-    /// Holds back data while its direction is silent. {@return false if the connection has ended}
+    /// Holds back data while its direction is silent. Returns false if the connection is closed.
     private boolean awaitDelivery(Direction direction) {
         lock.lock();
         try {
@@ -291,7 +292,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         }
     }
 
-    /// Ends all connections between two members, and refuses new ones.
+    /// Closes all connections between two members, and refuses new ones.
     void cut(int one, int other) {
         var direction = new Direction(one, other);
         lock.lock();

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 
 /// The volumes of all members are filled while clients write. No member stops, clients can still
-/// delete, and the service goes on by itself once there is space.
+/// delete, and the service recovers by itself once there is space.
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class FullDiskIT {
@@ -98,7 +98,7 @@ final class FullDiskIT {
                             });
             members.await("growth to be refused", () -> create(client) == Code.QUOTAEXCEEDED);
             filling.join();
-            // Waits until each member has tried to store its state, whatever the result.
+            // Waits until each member has tried to write a checkpoint, whatever the result.
             Map<Integer, String> before = states(members);
             members.await(
                     "states to be stored, or to wait",
@@ -178,7 +178,7 @@ final class FullDiskIT {
                     ZooDefs.Ids.OPEN_ACL_UNSAFE,
                     CreateMode.PERSISTENT);
         } catch (KeeperException.NodeExistsException _) {
-            // The connection was lost before the answer.
+            // The connection was lost before the reply.
         } catch (KeeperException e) {
             return e.code();
         } catch (InterruptedException e) {
@@ -188,7 +188,7 @@ final class FullDiskIT {
         return Code.OK;
     }
 
-    /// Deletes one more znode. The leader may change meanwhile, but a delete is never refused.
+    /// Deletes one more znode. The leader may change meanwhile, but a delete is never rejected.
     private void deletes(ZooKeeper client) {
         String path = "/" + deleted++;
         try {
@@ -198,7 +198,7 @@ final class FullDiskIT {
                         return path;
                     });
         } catch (KeeperException.NoNodeException _) {
-            // The connection was lost before the answer.
+            // The connection was lost before the reply.
         } catch (KeeperException | InterruptedException e) {
             throw new AssertionError("delete of " + path, e);
         }

@@ -166,7 +166,7 @@ final class HostProceduresIT {
             return status != null && wanted.test(status);
         }
 
-        /// Returns what keeps this member from being a healthy voter among the declared ones.
+        /// Returns what keeps this member from being a healthy, declared voter.
         List<String> problems() {
             MemberStatus status = status();
             if (node == null || status == null || !status.serving()) {

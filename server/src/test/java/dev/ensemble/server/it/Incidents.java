@@ -45,8 +45,8 @@ public final class Incidents implements AutoCloseable {
 
     /// An incident that lasts until it is closed, or until all are.
     ///
-    /// @param session the one to blame, as `0x...`; empty if there is none
-    /// @param member the one on which it happens
+    /// @param session the session that causes it, as `0x...`; empty if there is none
+    /// @param member the member on which it happens
     public record Incident(String session, int member, Runnable end) implements AutoCloseable {
         @Override
         public void close() {
@@ -179,7 +179,7 @@ public final class Incidents implements AutoCloseable {
     /// Makes each sync take 300 ms on the leader and on one follower, so that every quorum waits,
     /// and sends some writes. The disks are fast again when this returns.
     ///
-    /// @return names the leader
+    /// @return an incident that names the leader
     public Incident slowDisk() throws IOException, InterruptedException, KeeperException {
         createPath("/heartbeat");
         int leader = members.awaitLeader();

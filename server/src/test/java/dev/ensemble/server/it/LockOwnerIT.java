@@ -19,11 +19,11 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Two clients want the same ephemeral, as a lock. One owns it, at a member that is cut off from
-/// the others, but not from its client. The owner must be told before the other client gets the
-/// lock.
+/// Two clients contend for the same ephemeral, as a lock. The owner is connected to a member that
+/// is cut off from the others, but not from its client. The owner must be notified before the other
+/// client gets the lock.
 ///
-/// `-Densemble.lockRounds=N` on Maven's command line plays N rounds.
+/// `-Densemble.lockRounds=N` on Maven's command line runs N rounds.
 @Timeout(3600)
 final class LockOwnerIT {
     private static final Logger LOG = LoggerFactory.getLogger(LockOwnerIT.class);
@@ -33,7 +33,7 @@ final class LockOwnerIT {
 
     @TempDir Path folder;
 
-    /// A client that believes in its session until it hears that its connection is lost.
+    /// A client that considers its session alive until it learns that its connection is lost.
     private static final class Client implements AutoCloseable {
         private final CountDownLatch connected = new CountDownLatch(1);
         private final CountDownLatch told = new CountDownLatch(1);

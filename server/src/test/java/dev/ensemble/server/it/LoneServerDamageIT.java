@@ -23,7 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/// A server without peers finds its data corrupt. It must never give that data up by itself.
+/// A server without peers finds its data corrupt. It must never discard that data by itself.
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 @Timeout(1800)
 final class LoneServerDamageIT {

@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/// One client that sends malformed frames: requests of all kinds, most of them damaged, as its seed
-/// decides.
+/// One client that sends malformed frames: requests of all kinds, most of them corrupted, as its
+/// seed decides.
 final class MalformedFrames {
     private static final int MOST_IN_A_BATCH = 60;
     private static final int PING_XID = -2;
@@ -41,8 +41,8 @@ final class MalformedFrames {
         this.ports = ports;
     }
 
-    /// Sends at least this many frames. The server may close a connection; it fails the test if it
-    /// neither answers nor closes.
+    /// Sends at least this many frames. The server may close a connection; the test fails if it
+    /// neither replies nor closes.
     void send(int frames) throws IOException {
         for (int sent = 0; sent < frames; ) {
             int port = ports.get(random.nextInt(ports.size()));
@@ -102,7 +102,7 @@ final class MalformedFrames {
         try {
             connection.send(frames);
         } catch (IOException _) {
-            return; // The server closed the connection in the middle of an answer.
+            return; // The server closed the connection in the middle of a reply.
         }
         ByteBuffer answer = connection.receive();
         while (answer != null && answer.getInt(0) != PING_XID) {
@@ -135,7 +135,7 @@ final class MalformedFrames {
                 : spoiled;
     }
 
-    /// Returns the frame with a damaged body of the right length, so that the server reads the next
+    /// Returns the frame with a corrupt body of the right length, so that the server reads the next
     /// frame.
     private byte[] spoiledBody(byte[] frame) {
         byte[] body = Arrays.copyOfRange(frame, 4, frame.length);

@@ -45,10 +45,11 @@ final class MalformedInputIT {
     private static final int ATTACKERS = 6;
     private static final long SEED = 20_261_121;
 
-    /// The number of open files of an idle member varies by a few, which belong to the store.
+    /// The number of open files of an idle member varies slightly, because of the store.
     private static final int FEW_DESCRIPTORS = 30;
 
-    /// A small heap, so that a memory leak ends the process, and leak detection for every buffer.
+    /// A small heap, so that a memory leak crashes the process, and leak detection for every
+    /// buffer.
     private static final List<String> OPTIONS =
             List.of(
                     "-Xmx192m",
@@ -135,8 +136,8 @@ final class MalformedInputIT {
         return client;
     }
 
-    /// Uses a client until the malformed input ends, and fails on any error. {@return the number of
-    /// successful passes}
+    /// Uses a client until the malformed input ends, and fails on any error. Returns the number of
+    /// successful passes.
     private static int useUntil(ZooKeeper client, AtomicBoolean over) throws Exception {
         String path =
                 client.getChildren("/", false).stream()

@@ -82,8 +82,8 @@ public final class MemberProcesses extends Processes {
         this(folder, size, size, options);
     }
 
-    /// @param founders number of members, from 1 on, that form the ensemble; the others know them
-    ///   and may join later
+    /// @param founders number of members, starting at 1, that form the ensemble; the others know
+    ///     them and may join later
     public MemberProcesses(Path folder, int size, int founders, List<String> options)
             throws IOException {
         this(folder, size, founders, options, new OneAddress());
@@ -142,8 +142,8 @@ public final class MemberProcesses extends Processes {
     private String config(int id) {
         var text = new StringBuilder();
         text.append("tickTime=500\ninitLimit=20\nsyncLimit=10\n");
-        // The timeout is long: killed processes are noticed at once, and a live process may stand
-        // still for a while on a busy machine.
+        // The timeout is long: killed processes are noticed at once, and a live process may stall
+        // for a while on a busy machine.
         text.append("heartbeatTimeoutMillis=2000\n");
         text.append("dataDir=").append(dataDir(id)).append('\n');
         text.append("clientPort=").append(clientPort(id)).append('\n');
@@ -195,7 +195,7 @@ public final class MemberProcesses extends Processes {
         slowDisks = true;
     }
 
-    /// Sets how long a member's syncs take, also one that is in progress.
+    /// Sets how long a member's syncs take, including one that is in progress.
     void setSyncMillis(int id, long millis) throws IOException {
         new SharedNumber(syncMillisFile(id)).set(millis);
     }
@@ -220,10 +220,10 @@ public final class MemberProcesses extends Processes {
         }
     }
 
-    /// Starts members by the launcher from now on, as in a normal installation: with its jars, JVM
-    /// options and class cache, and the heap that ZooKeeper's scripts set.
+    /// Starts members with the launcher from now on, as in a normal installation: with its jars,
+    /// JVM options and class cache, and the heap that ZooKeeper's scripts set.
     ///
-    /// @param more further JVM options, separated by blanks
+    /// @param more further JVM options, separated by spaces
     void useLauncher(String more) {
         launched = "-Xmx1000m " + more;
     }
@@ -251,7 +251,7 @@ public final class MemberProcesses extends Processes {
         run(id, program(id, MAIN, mirror));
     }
 
-    /// Starts a member by a main class of the test.
+    /// Starts a member with a main class of the test.
     ///
     /// @param program its arguments are the configuration file, the myid, and `more`
     public void startProgram(int id, Class<?> program, String... more) throws IOException {
@@ -287,7 +287,7 @@ public final class MemberProcesses extends Processes {
         Files.createDirectories(dataDir(id));
     }
 
-    /// Returns the member's status; null if it does not answer.
+    /// Returns the member's status; null if it does not respond.
     @Nullable Map<String, Object> status(int id) throws InterruptedException {
         try {
             return JSON.std.mapFrom(get(id, "/v1/status").body());
@@ -296,7 +296,7 @@ public final class MemberProcesses extends Processes {
         }
     }
 
-    /// Returns the member's metrics by name; empty if it does not answer.
+    /// Returns the member's metrics by name; empty if it does not respond.
     Map<String, Object> metrics(int id) throws InterruptedException {
         try {
             return JSON.std.mapFrom(get(id, "/commands/monitor").body());
@@ -357,7 +357,7 @@ public final class MemberProcesses extends Processes {
         await(
                 "all members in sync",
                 () -> {
-                    // First what costs the members least.
+                    // The check that is cheapest for the members comes first.
                     if (!ids().stream().allMatch(this::isReady)) {
                         return false;
                     }
@@ -406,18 +406,17 @@ public final class MemberProcesses extends Processes {
         }
     }
 
-    /// A condition to wait for.
     public interface Condition {
         boolean holds() throws InterruptedException;
     }
 
-    /// Checks the condition repeatedly, ever more seldom, since each check may cost the members
-    /// more than their own work. The test fails if it does not hold within five minutes.
+    /// Polls the condition at growing intervals, since each check may cost the members more than
+    /// their own work. The test fails if it does not hold within five minutes.
     public void await(String what, Condition condition) throws InterruptedException {
         await(what, condition, TIMEOUT.toSeconds());
     }
 
-    /// Checks the condition repeatedly, for this many seconds at most.
+    /// Polls the condition for at most this many seconds.
     void await(String what, Condition condition, long seconds) throws InterruptedException {
         await(what, condition, seconds, this::logs);
     }

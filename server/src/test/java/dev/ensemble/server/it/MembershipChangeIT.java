@@ -36,11 +36,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Hand-overs and changes of the membership between real processes while ZooKeeper clients write.
+/// Leadership transfers and membership changes between real processes while ZooKeeper clients
+/// write.
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MembershipChangeIT {
-    /// After each write: the members need the processors for their starts.
+    /// Pause after each write: starting members need the CPUs.
     private static final int PAUSE_MILLIS = 10;
 
     @TempDir Path folder;
@@ -101,8 +102,8 @@ final class MembershipChangeIT {
         }
     }
 
-    /// Writers in threads of their own. Closing stops them, also if the test fails: the threads'
-    /// service would wait for them forever.
+    /// Writers in their own threads. Closing stops them, even if the test fails: the executor would
+    /// wait for them forever.
     private static final class Writers implements AutoCloseable {
         private final ExecutorService threads;
         private final List<Writer> all = new ArrayList<>();
@@ -117,7 +118,7 @@ final class MembershipChangeIT {
             worstNanos.add(threads.submit(writer::run));
         }
 
-        /// Returns the longest time that each writer waited for an answer.
+        /// Returns the longest time that each writer waited for a reply.
         List<Long> stop() throws Exception {
             close();
             var results = new ArrayList<Long>();
@@ -143,7 +144,7 @@ final class MembershipChangeIT {
                         .POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
-    /// Sends the request to the present leader, again and again, until it succeeds.
+    /// Sends the request to the current leader, and retries until it succeeds.
     private Map<String, Object> change(MemberProcesses members, String path, String body)
             throws Exception {
         List<HttpResponse<String>> last = new ArrayList<>();
@@ -160,7 +161,7 @@ final class MembershipChangeIT {
         return JSON.std.mapFrom(last.getLast().body());
     }
 
-    /// On a busy machine another member may be elected instead. Then the request is repeated.
+    /// On a busy machine another member may be elected instead. Then the request is retried.
     private void transferTo(MemberProcesses members, int to) throws Exception {
         while (members.awaitLeader() != to) {
             change(members, "/v1/leadership:transfer", "{\"to\": " + to + "}");
@@ -249,8 +250,8 @@ final class MembershipChangeIT {
             members.kill(1, 2);
             int written = acknowledged.size();
             members.await("writes without the founder", () -> acknowledged.size() > written + 20);
-            // ZooKeeper's client changes the membership in this way. A leader that leaves hands
-            // over first.
+            // ZooKeeper's client changes the membership in this way. A leader that leaves transfers
+            // leadership first.
             try (var admin =
                     new ZooKeeperAdmin(
                             "127.0.0.1:" + members.clientPort(5),
@@ -274,8 +275,8 @@ final class MembershipChangeIT {
         }
     }
 
-    /// After the answer an operator may stop the removed voters for good: the last voter knows of
-    /// the change even if no write follows it.
+    /// After the response an operator may stop the removed voters permanently: the last voter knows
+    /// of the change even if no write follows it.
     @Test
     void theLastVoterComesBackAlone() throws Exception {
         try (var members = new MemberProcesses(folder, 3).startAll()) {

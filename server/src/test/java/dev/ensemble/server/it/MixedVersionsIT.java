@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /// Members of this build and of an earlier release form one ensemble with the same data, while
-/// ZooKeeper clients use it: a rolling upgrade, and a return to the old release half way.
+/// ZooKeeper clients use it: a rolling upgrade, and a rollback to the old release halfway.
 ///
 /// Each release consists of its own frozen classes (`frozen/builds/README.md`) and the libraries of
 /// this build.
@@ -78,7 +78,7 @@ final class MixedVersionsIT {
                     assertUndoWaitsForTheFeatureLevel(members, first);
                 }
 
-                // Back to the previous release, with another hand-over.
+                // Back to the previous release, with another leadership transfer.
                 become(members, workers, first, before);
                 awaitLevel(members, levelBefore);
 

@@ -158,7 +158,7 @@ final class ObserverIT {
                 status -> role.equals(status.get("role")) && isServing(status));
     }
 
-    /// Waits, since the status of a member is a moment old.
+    /// Waits, since the status of a member lags slightly.
     private static void awaitVoters(MemberProcesses members, int voters)
             throws InterruptedException {
         members.await(

@@ -84,13 +84,13 @@ public abstract class Processes implements AutoCloseable {
                 "kill -" + name);
     }
 
-    /// SIGTERM. {@return the exit code}
+    /// Sends SIGTERM, and returns the exit code.
     int terminate(int id) throws InterruptedException {
         process(id).destroy();
         return exitCode(id);
     }
 
-    /// Returns the exit code of a member that ends.
+    /// Waits until a member exits, and returns its exit code.
     public int exitCode(int id) throws InterruptedException {
         assertTrue(
                 process(id).waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS),

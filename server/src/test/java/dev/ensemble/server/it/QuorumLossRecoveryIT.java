@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// A majority of the voters is lost for good, and an operator lets the ensemble continue from the
+/// A majority of the voters is permanently lost, and an operator recovers the ensemble from the
 /// data of one member.
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Every member is restarted under load, the leader last, as an upgrade does it.
+/// Every member is restarted under load, the leader last, as in an upgrade.
 ///
-/// Only the clients of the member that stops lose their connections, and nobody loses a write.
+/// Only the clients of the member that stops lose their connections, and no write is lost.
 @Timeout(1800)
 final class RollingRestartIT {
     private static final Logger LOG = LoggerFactory.getLogger(RollingRestartIT.class);

@@ -12,13 +12,13 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/// A client that writes one znode again and again, whatever happens to its connection, and checks
-/// that each acknowledged write is there. An ephemeral shows whether its session goes on.
+/// A client that writes one znode repeatedly, whatever happens to its connection, and checks that
+/// each acknowledged write is there. An ephemeral shows whether its session survives.
 @SuppressWarnings("try")
 public // ZooKeeper's close may be interrupted.
 final class SteadyWriter implements AutoCloseable {
-    /// For tests: many writes meet a fault, and the processors are left to the servers, which the
-    /// faults restart.
+    /// For tests: short enough that faults hit many writes, and long enough to leave the CPUs to
+    /// the restarting servers.
     public static final int SHORT_PAUSE_MILLIS = 5;
 
     private final ZooKeeper client;
@@ -46,7 +46,7 @@ final class SteadyWriter implements AutoCloseable {
         try {
             var _ = retried(() -> client.create(name, null, Ids.OPEN_ACL_UNSAFE, mode));
         } catch (KeeperException.NodeExistsException _) {
-            // The answer to the first attempt was lost.
+            // The reply to the first attempt was lost.
         }
     }
 
@@ -68,7 +68,7 @@ final class SteadyWriter implements AutoCloseable {
         } catch (KeeperException.ConnectionLossException _) {
             int found = foundVersion();
             if (found == last) {
-                return; // The write was not done.
+                return; // The write was not applied.
             }
             if (found != last + 1) {
                 failure = "version " + found + " follows " + last;
@@ -93,8 +93,8 @@ final class SteadyWriter implements AutoCloseable {
         return client;
     }
 
-    /// Stops writing. {@return what is wrong; null if every acknowledged write and the session are
-    /// there}
+    /// Stops writing. Returns what is wrong; null if every acknowledged write and the session are
+    /// there.
     public @Nullable String check() throws InterruptedException {
         stopped = true;
         thread.join();
@@ -116,7 +116,7 @@ final class SteadyWriter implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         stopped = true;
-        client.close(); // Ends a write that still waits for a server.
+        client.close(); // Aborts a write that still waits for a server.
         thread.join();
     }
 }

@@ -3,7 +3,7 @@ package dev.ensemble.server.it;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Several clients of the kind [SteadyWriter].
+/// A group of [SteadyWriter] clients.
 @SuppressWarnings("try")
 public // ZooKeeper's close may be interrupted.
 final class SteadyWriters implements AutoCloseable {
@@ -24,7 +24,7 @@ final class SteadyWriters implements AutoCloseable {
         return "/" + name + "-" + writer;
     }
 
-    /// Waits until each client has made so many writes more.
+    /// Waits until each client has made this many more writes.
     public void await(int writes) throws InterruptedException {
         for (SteadyWriter writer : writers) {
             int before = writer.count();
@@ -36,7 +36,7 @@ final class SteadyWriters implements AutoCloseable {
         }
     }
 
-    /// Stops writing. {@return what is wrong with writes and sessions}
+    /// Stops writing. Returns what is wrong with writes and sessions.
     public List<String> check() throws InterruptedException {
         var problems = new ArrayList<String>();
         for (SteadyWriter writer : writers) {
@@ -48,7 +48,7 @@ final class SteadyWriters implements AutoCloseable {
         return problems;
     }
 
-    /// Ends the sessions. That is quick only while a server answers.
+    /// Closes the sessions. That is quick only while a server responds.
     @Override
     public void close() throws InterruptedException {
         for (SteadyWriter writer : writers) {

@@ -45,7 +45,7 @@ import javax.net.ssl.TrustManagerFactory;
 final class TlsMigrationIT {
     private static final int SIZE = 3;
 
-    /// Each client knows one member only, whose restart takes long on a busy machine.
+    /// Each client knows only one member, whose restart is slow on a busy machine.
     private static final int SESSION_MILLIS = 600_000;
 
     private static final int PAUSE_MILLIS = 200;
@@ -53,7 +53,7 @@ final class TlsMigrationIT {
 
     @TempDir Path folder;
 
-    /// A client of one member that writes its own znode again and again.
+    /// A client of one member that writes its own znode repeatedly.
     private static final class Writer {
         final String path;
         final ZooKeeper zk;
@@ -87,7 +87,7 @@ final class TlsMigrationIT {
                     version = versionAfterLoss(version);
                 }
                 written.set(version);
-                // The members need the processors for their starts.
+                // Starting members need the CPUs.
                 assertFalse(pause.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
             }
             return version;
@@ -233,7 +233,7 @@ final class TlsMigrationIT {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(60_000);
             socket.getOutputStream().write(new byte[] {0, 0, 0, 20, 1, 2, 3, 4});
-            // The member answers with a TLS alert, a record of type 21, or not at all.
+            // The member responds with a TLS alert, a record of type 21, or not at all.
             byte[] answer = socket.getInputStream().readAllBytes();
             return answer.length == 0 || answer[0] == 21;
         }

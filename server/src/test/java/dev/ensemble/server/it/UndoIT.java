@@ -86,7 +86,7 @@ final class UndoIT {
                 assertTrue(plan.contains("Plan: " + before.size() + " to create"), plan);
                 assertNull(client.exists("/app", false));
 
-                // The restart stores the state, so this member reads an undo file afterwards.
+                // The restart writes a checkpoint, so this member reads an undo file afterwards.
                 members.terminate(follower);
                 members.start(follower);
                 members.awaitAllSynced();

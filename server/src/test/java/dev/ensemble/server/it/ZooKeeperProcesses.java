@@ -42,7 +42,7 @@ public final class ZooKeeperProcesses extends Processes {
         }
     }
 
-    /// Lets the servers run another version.
+    /// Makes the servers run another version.
     public ZooKeeperProcesses ofVersion(String classPath) {
         return with(ZooKeeperJvm.SHORT_RUN, classPath);
     }
@@ -164,7 +164,7 @@ public final class ZooKeeperProcesses extends Processes {
         MemberProcesses.await(what, condition, 120, () -> "");
     }
 
-    /// Returns the answer to `mntr`; empty while the server does not serve.
+    /// Returns the response to `mntr`; empty while the server does not serve.
     private Map<String, String> figures(int id) {
         var figures = new HashMap<String, String>();
         try (var socket = new Socket()) {

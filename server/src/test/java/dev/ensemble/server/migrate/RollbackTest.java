@@ -42,7 +42,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// `migrate --back` goes by the committed membership, and stops nothing unless it can finish.
+/// `migrate --back` follows the committed membership, and stops nothing unless it can finish.
 ///
 /// Three voters and an observer run in this process.
 @Timeout(600)

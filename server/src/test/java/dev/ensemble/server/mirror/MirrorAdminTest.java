@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 
-/// An operator cuts a mirror by its admin port.
+/// An operator cuts a mirror over through its admin port.
 @Timeout(600)
 final class MirrorAdminTest {
     private static final String EMPTY_SHA256 =
@@ -94,7 +94,8 @@ final class MirrorAdminTest {
         return Config.load(file, OptionalInt.of(1));
     }
 
-    /// The mirror has no identity yet, so its configuration says for which ensemble a token is.
+    /// The mirror has no identity yet, so its configuration determines which ensemble a token must
+    /// be for.
     @Test
     void aTokenForTheDeclaredEnsembleMayCut() throws Exception {
         KeyPair key = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
@@ -119,10 +120,10 @@ final class MirrorAdminTest {
                     () -> mirror.follower().progress().phase() == MirrorFollower.Phase.MIRRORING,
                     60,
                     () -> "" + mirror.follower().progress());
-            leader.end(2); // The mirror was not told of these two.
+            leader.end(2); // These two are not among the mirror's sources.
             leader.end(3);
             HttpResponse<String> answer = cut(mirror, token(key, "orders"));
-            // The scripted leader answers no sync, without which nothing is changed.
+            // The scripted leader answers no sync, so nothing is changed.
             assertEquals(409, answer.statusCode(), answer::body);
             assertTrue(answer.body().contains("did not respond to all requests"), answer::body);
             assertEquals(false, status(mirror).get("cutting"));
@@ -160,7 +161,7 @@ final class MirrorAdminTest {
         }
     }
 
-    /// Gives up before the request's own timeout could end the cut.
+    /// Gives up before the request's own timeout could cancel the cutover.
     private static void awaitCutting(MirrorNode mirror, boolean expected)
             throws InterruptedException {
         MemberProcesses.await(

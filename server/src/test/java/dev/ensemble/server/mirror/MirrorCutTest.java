@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
-/// A cut when the ZooKeeper servers stop, with a leader that may have been replaced.
+/// A cutover while the ZooKeeper servers stop, with a leader that may have been replaced.
 @Timeout(600)
 final class MirrorCutTest {
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -71,7 +71,7 @@ final class MirrorCutTest {
         return "" + assertThrows(type, () -> cut().takeWhenStopped(last, WAIT_NANOS)).getMessage();
     }
 
-    /// A client that comes between two looks at ZooKeeper's connections is not seen.
+    /// A client that connects between two checks of ZooKeeper's connections is not seen.
     @Test
     void hasWhatAClientWroteThatWasNotSeen() throws Exception {
         leader.receiveVisitors();
@@ -138,7 +138,7 @@ final class MirrorCutTest {
         assertEquals(MirrorFollower.Phase.CONNECTING, mirror.follower().progress().phase());
     }
 
-    /// Both followers may have elected another leader, and committed, before they ended.
+    /// Both followers may have elected another leader, and committed, before they stopped.
     @Test
     void refusesIfTheLastQuorumEndedUnproved() throws IOException {
         leader.end(3);
@@ -156,7 +156,7 @@ final class MirrorCutTest {
         assertTrue(reason.contains("commits nothing"), reason);
     }
 
-    /// A server that starts again can form another quorum.
+    /// A server that restarts can form another quorum.
     @Test
     void asksAgainAfterAServerHasStarted() throws IOException {
         leader.end(3);

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Requests of a mirror's clients while leaders change and links break, and at the cut.
+/// Requests of a mirror's clients while leaders change and links break, and at the cutover.
 final class MirrorRequestsTest {
     private static final int MYID = 3;
     private static final long SESSION = 0x1234;
@@ -40,7 +40,7 @@ final class MirrorRequestsTest {
     private final MirrorRequests requests = new MirrorRequests(MYID, Tree.initial());
     private Tree tree = Tree.initial();
 
-    /// Remembers what it gets.
+    /// Records what it receives.
     private static final class Leader implements ForwardedRequests.Leader {
         private final LinkedBlockingQueue<ObserverRequest> received = new LinkedBlockingQueue<>();
 
@@ -120,7 +120,7 @@ final class MirrorRequestsTest {
                         new TxnResult.Deleted()));
     }
 
-    /// Checks that the leader has got nothing more, by a sync that another client sends.
+    /// Checks, with a sync from another client, that the leader has received nothing more.
     private void assertNothingSent(Leader leader) throws InterruptedException {
         requests.submit(List.of(new Input.Sync(99, 1)));
         assertEquals(ObserverRequest.sync(0, 0).toString(), leader.next().toString());
@@ -210,8 +210,8 @@ final class MirrorRequestsTest {
         assertEquals(Map.of(), requests.timeouts());
     }
 
-    /// The leader may still do what it got over the broken link. A later write of the same client
-    /// must not be done without it.
+    /// The leader may still execute what it received over the broken link. A later write of the
+    /// same client must not be executed without it.
     @Test
     void theSameLeaderNeverGetsAWriteTwice() throws InterruptedException {
         Leader first = follow(1, List.of());

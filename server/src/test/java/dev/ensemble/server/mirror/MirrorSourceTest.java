@@ -15,7 +15,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 
-/// The servers that a mirror is told of, and what they say about themselves.
+/// The servers that a mirror is configured with, and what they report about themselves.
 final class MirrorSourceTest {
     @Test
     void hostAndPorts() {

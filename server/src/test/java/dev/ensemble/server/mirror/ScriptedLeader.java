@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Leader of three ZooKeeper servers without data, as an observer sees it. Of the two others only
-/// the ports for elections exist.
+/// The leader of three ZooKeeper servers without data, as an observer sees it. Of the other two
+/// only the election ports exist.
 final class ScriptedLeader implements Closeable {
     private static final int REQUEST = 1;
     private static final int SYNC = 7;
@@ -97,7 +97,7 @@ final class ScriptedLeader implements Closeable {
         return quorum.getLocalPort();
     }
 
-    /// Ends a server, as far as others notice.
+    /// Makes a server look stopped to others.
     void end(int id) throws IOException {
         elections.get(id - 1).close();
     }
@@ -106,7 +106,7 @@ final class ScriptedLeader implements Closeable {
         elections.set(id - 1, listen(elections.get(id - 1).getLocalPort()));
     }
 
-    /// From now on the leader ends its links instead of committing, as one without followers does
+    /// From now on the leader closes its links instead of committing, as one without followers does
     /// after some time.
     void stopCommitting() {
         commits = false;
@@ -189,7 +189,7 @@ final class ScriptedLeader implements Closeable {
         }
     }
 
-    /// Commits the end of a session.
+    /// Commits the close of a session.
     private void commit(DataOutputStream out, ByteBuffer request) throws IOException {
         long session = request.getLong();
         int cxid = request.getInt();

@@ -151,7 +151,7 @@ final class CliTlsTest {
 
     @Test
     void certificateMustNameTheServer() throws Exception {
-        // The command tries until its time is over, which must suffice for one handshake.
+        // The command retries until its timeout, which must suffice for one handshake.
         for (int millis = 500;
                 !err.toString(UTF_8).contains("No name matching localhost found");
                 millis *= 2) {

@@ -249,7 +249,8 @@ final class BucketBackupTest {
                 : String.valueOf(JSON.std.mapFrom(reportText()).get(key));
     }
 
-    /// The store checks the uploaded parts. Only reading back shows damage in what it returns.
+    /// The store checks the uploaded parts. Only reading back reveals corruption in what it
+    /// returns.
     @Test
     void backupIsDeletedIfTheStoreReturnsOtherContent() throws Exception {
         setMemberBackup("orders", TIME, LARGE_BYTES);

@@ -35,8 +35,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Runs every command with a missing file, a folder, or a malformed file. The error message must
-/// name the file and explain the problem in words, without the text of an exception alone.
+/// Runs every command with a missing file, a directory, or a malformed file. The error message must
+/// name the file and explain the problem in words, not just with the text of an exception.
 final class CommandFailuresTest {
     private static final int UNUSED_PORT = FreePorts.take();
 
@@ -62,7 +62,8 @@ final class CommandFailuresTest {
         return text;
     }
 
-    /// Every command with each file or folder that it takes: FILE is the one that cannot be used.
+    /// Every command with each file or directory that it takes: FILE is the one that cannot be
+    /// used.
     static List<String> commands() {
         return List.of(
                 "serve FILE",
@@ -125,7 +126,7 @@ final class CommandFailuresTest {
         }
     }
 
-    /// Collects the arguments that name files or folders to read, as `backup --config`.
+    /// Collects the arguments that name files or directories to read, such as `backup --config`.
     private static void collectFiles(CommandSpec command, String name, List<String> files) {
         for (ArgSpec each : command.args()) {
             String option = each instanceof OptionSpec named ? " " + named.longestName() : "";
@@ -157,7 +158,7 @@ final class CommandFailuresTest {
         Path malformed = Files.write(dir.resolve("malformed"), new byte[] {'a', '=', (byte) 0xe9});
         for (Path file : List.of(dir.resolve("missing"), folder, malformed)) {
             if (file.equals(folder) && command.matches("inspect (log|st|id).*|backup-secret.*")) {
-                continue; // These commands take a folder.
+                continue; // These commands take a directory.
             }
             if (file.equals(malformed) && command.contains("--secret-file")) {
                 continue; // Any text is a valid secret.

@@ -8,8 +8,8 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 
-/// A command of `ensemble` that a test has run in its own JVM. A process of its own would take
-/// about a second of processor time, and prove no more than the few tests that start one.
+/// A command of `ensemble` that a test has run in the test's JVM. A separate process would take
+/// about a second of CPU time, and prove no more than the few tests that start one.
 ///
 /// @param output text of both streams
 public record CommandRun(int code, String output) {
@@ -18,7 +18,7 @@ public record CommandRun(int code, String output) {
     private static final InheritableThreadLocal<Boolean> IS_COMMAND =
             new InheritableThreadLocal<>();
 
-    /// Writes what the threads of a command say to one stream, and all else to another.
+    /// Writes the output of a command's threads to one stream, and all other output to another.
     private static final class Sorted extends OutputStream {
         private final OutputStream command;
         private final OutputStream others;
@@ -43,7 +43,7 @@ public record CommandRun(int code, String output) {
         }
     }
 
-    /// Runs a command to its end.
+    /// Runs a command to completion.
     public static CommandRun of(String... arguments) {
         var said = new ByteArrayOutputStream();
         PrintStream out = System.out;

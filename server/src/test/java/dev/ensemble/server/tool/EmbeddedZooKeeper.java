@@ -19,7 +19,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         this.connections = connections;
     }
 
-    /// @param dir an empty folder for its data
+    /// @param dir an empty directory for its data
     public static EmbeddedZooKeeper start(Path dir) throws IOException, InterruptedException {
         return start(dir, 500);
     }

@@ -25,7 +25,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// What people who ran ZooKeeper on hosts expect of the commands and of environment variables.
+/// What administrators who ran ZooKeeper on hosts expect of the commands and of environment
+/// variables.
 @Timeout(1800)
 final class HostCommandsIT {
     @TempDir Path directory;

@@ -33,7 +33,7 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /// After an import into ZooKeeper's own directories, ZooKeeper starts neither on its old data nor
-/// empty, until the way back is taken (safety rule 22).
+/// empty, until a rollback (safety rule 22).
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class ImportInPlaceTest {

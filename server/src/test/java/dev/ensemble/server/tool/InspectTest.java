@@ -38,8 +38,8 @@ final class InspectTest {
 
     private Path data = Path.of("");
 
-    /// `ensemble inspect` with the data of a member: five transactions, and a stored state as of
-    /// the third.
+    /// `ensemble inspect` with the data of a member: five transactions, and a checkpoint as of the
+    /// third.
     @BeforeEach
     void write() throws Exception {
         data = parent.resolve("data");
@@ -123,7 +123,7 @@ final class InspectTest {
         assertTrue(err.toString().contains("the directory contains data, report"), err.toString());
     }
 
-    /// Clients may have seen a later epoch from a server whose data are not given.
+    /// Clients may have seen a later epoch from a server whose data is not given.
     @Test
     void importBeginsAfterTheGivenEpoch() throws IOException {
         Path config = parent.resolve("zoo.cfg");
@@ -166,7 +166,7 @@ final class InspectTest {
     void showsDamageAndChangesNothing() throws Exception {
         Path segment = data.resolve("log.1/0000000100000001.log");
         byte[] content = Files.readAllBytes(segment);
-        content[70] ^= 1; // The first batch. Damage in the last one would look like a torn tail.
+        content[70] ^= 1; // The first batch. A corrupt last one would look like a torn tail.
         content[20] ^= 1; // The header of the segment.
         Files.write(segment, content);
         Files.write(data.resolve("epochs"), new byte[] {'x'});

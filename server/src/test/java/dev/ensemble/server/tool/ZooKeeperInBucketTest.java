@@ -25,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The folders of ZooKeeper servers are read from a bucket as from a disk, and every problem is
-/// named.
+/// The directories of ZooKeeper servers are read from a bucket as from a disk, and every problem is
+/// reported.
 @Timeout(600)
 final class ZooKeeperInBucketTest {
     private static final Path SERVER = Path.of("src/test/resources/zookeeper/3.9.5/data");
@@ -169,7 +169,7 @@ final class ZooKeeperInBucketTest {
         assertSays("transactions are missing", importFrom(1, "s3://vault/old/zk-1"));
     }
 
-    /// The operator lets a Job with this exit code run again.
+    /// The operator reruns a Job that exits with this code.
     @Test
     void aStoreThatDoesNotAnswerHasAnExitCodeOfItsOwn() throws Exception {
         store.stop();

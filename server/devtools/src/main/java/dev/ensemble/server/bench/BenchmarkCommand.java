@@ -41,14 +41,14 @@ abstract class BenchmarkCommand implements Callable<Integer> {
         return List.of();
     }
 
-    /// Runs the benchmark, and returns the exit code.
+    /// Runs the benchmark and returns the exit code.
     abstract int run() throws Exception;
 
     @Override
     public final Integer call() throws Exception {
         validate();
         if (!libraries().isEmpty()) {
-            // The client libraries log every connection, between the lines of the results.
+            // The client libraries log every connection, which would clutter the results.
             new LogSettings(Level.ERROR, false).apply();
         }
         try {

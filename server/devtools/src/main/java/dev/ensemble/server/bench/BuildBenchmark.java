@@ -17,8 +17,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `ensemble bench build`: the effect of a change. A noisy machine changes from minute to minute,
-/// so each result is the median ratio of two measurements that followed each other.
+/// `ensemble bench build`: measures the effect of a code change. The speed of a noisy machine
+/// varies from minute to minute, so each result is the median ratio of two consecutive
+/// measurements.
 @Command(
         name = "build",
         description =
@@ -68,7 +69,7 @@ final class BuildBenchmark extends ClusterBenchmark {
                 var first = mix.measure(ownFirst ? own : other, WARM_UP, time);
                 var second = mix.measure(ownFirst ? other : own, WARM_UP, time);
                 if (round == 0) {
-                    continue; // In the first round the JVMs still compile.
+                    continue; // In the first round the JVMs are still compiling.
                 }
                 first.forEach((figure, value) -> {
                     double ratio = value / second.getOrDefault(figure, Double.NaN);

@@ -23,7 +23,7 @@ abstract class ClusterBenchmark extends BenchmarkCommand {
 
     /// Measures and prints the results.
     ///
-    /// @throws IOException if a server does not start, or a request fails that must not
+    /// @throws IOException if a server does not start, or a request fails unexpectedly
     abstract void measure(Testbed testbed) throws Exception;
 
     @Override

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/// `ensemble bench compare`: measures this server beside a real ZooKeeper.
+/// `ensemble bench compare`: compares this server with a real ZooKeeper.
 @Command(
         name = "compare",
         description =
@@ -164,7 +164,7 @@ sealed class CompareBenchmark extends ClusterBenchmark permits SizingBenchmark {
     @Override
     void measure(Testbed testbed) throws IOException, InterruptedException {
         List<Result> results = new ArrayList<>();
-        draw(results); // A file that cannot be written is rejected before the measurements.
+        draw(results); // Fails before the measurements if the file is not writable.
         var _ = fetch(Library.ZOOKEEPER);
         EtcdCluster.Binary etcd =
                 withoutEtcd

@@ -200,7 +200,8 @@ final class DiagnosisBenchmark extends ClusterBenchmark {
         }
     }
 
-    /// Prints one row. A client of the same member reads meanwhile, and its probe is called.
+    /// Prints one row. Meanwhile a client reads from the same member, and the member's probe is
+    /// called.
     private static void measure(EnsembleCluster members, Client client, String target)
             throws Exception {
         var millis = new ArrayList<Double>();

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// `ensemble bench failover`: what clients see when the leader of three servers fails or hands
-/// over. Each server has a client that writes without a pause.
+/// `ensemble bench failover`: measures what clients see when the leader of three servers fails or
+/// transfers leadership. Each server has a client that writes continuously.
 @Command(
         name = "failover",
         description =

@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// `ensemble bench fair-shares`. The flood goes to a follower; the other clients are spread over
-/// all three servers. Their latency counts from the time at which a request was due.
+/// all three servers. Their latency is measured from the time at which a request was due.
 @Command(
         name = "fair-shares",
         description =
@@ -123,7 +123,7 @@ final class FairSharesBenchmark extends ClusterBenchmark {
         }
     }
 
-    /// @param flood the two cells about the flood
+    /// @param flood the two table cells that describe the flood
     private static void print(
             String name, String flood, LoadResult others, String rise, int lost, IdleClients idle)
             throws IOException {

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// `ensemble bench idle`.
 @Command(
         name = "idle",
         description =

@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// `ensemble bench import`.
 @Command(
         name = "import",
         description = "Imports a large snapshot of ZooKeeper, and prints the rate of each step.",
@@ -58,7 +57,8 @@ final class ImportBenchmark extends ClusterBenchmark {
         return result;
     }
 
-    /// Returns the processor time of this process. On a busy machine only this is comparable.
+    /// Returns the CPU time of this process. Unlike elapsed time, it is comparable on a busy
+    /// machine.
     private static long cpuNanos() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }

@@ -18,7 +18,6 @@ import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
-/// `ensemble bench mirror-cut`.
 @Command(
         name = "mirror-cut",
         description =
@@ -30,10 +29,10 @@ import java.util.concurrent.FutureTask;
 final class MirrorCutBenchmark extends ClusterBenchmark {
     private static final int WRITERS = 4;
 
-    /// Writes that each client must make before the cut and after it.
+    /// Writes that each client must complete before and after the cutover.
     private static final int WRITES = 50;
 
-    /// About as long as a cut takes.
+    /// Roughly the duration of a cutover.
     private static final int LATEST_KILL_MILLIS = 200;
 
     private static final int MAX_ATTEMPTS = 100;
@@ -173,7 +172,7 @@ final class MirrorCutBenchmark extends ClusterBenchmark {
         }
     }
 
-    /// If the leader has stepped down too early, the servers are started again, as the manual says.
+    /// If the leader steps down too early, the servers are restarted, as the manual describes.
     private void cutWhenServersStop(EnsembleCluster mirror, ZooKeeperCluster servers)
             throws Exception {
         while (true) {

@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
 
-/// `ensemble bench partitions`: what clients see in each [PartitionShape]. Every measurement starts
-/// new servers, and one client at each of them that writes without a pause and knows all servers.
+/// `ensemble bench partitions`: measures what clients see in each [PartitionShape]. Every
+/// measurement starts new servers, each with one client that writes continuously and knows all
+/// servers.
 @Command(
         name = "partitions",
         description =
@@ -32,7 +33,7 @@ import java.util.function.ToDoubleFunction;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class PartitionsBenchmark extends ClusterBenchmark {
-    /// Time that a server has at the end to acknowledge a write.
+    /// Timeout for the final check that a server acknowledges a write.
     private static final Duration SERVING_CHECK = Duration.ofSeconds(2);
 
     private static final String HEADER =
@@ -121,8 +122,8 @@ final class PartitionsBenchmark extends ClusterBenchmark {
                 "leader %d, follower %d: %s%n", leader, follower, text(row, List.of(outcome)));
     }
 
-    /// Partitions the servers, and kills them in the end. That comes before the probers are closed,
-    /// because they wait for their pending writes.
+    /// Partitions the servers and finally kills them. They are killed before the probers are
+    /// closed, because a prober waits for its pending write.
     private Outcome partition(LocalCluster servers, PartitionShape shape, int leader, int follower)
             throws IOException, InterruptedException {
         DelayedNetwork network = servers.network();

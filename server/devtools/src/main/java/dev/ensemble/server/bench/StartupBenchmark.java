@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/// `ensemble bench startup`.
 @Command(
         name = "startup",
         description =
@@ -51,7 +50,7 @@ final class StartupBenchmark extends ClusterBenchmark {
                             + " turns.")
     private List<String> optionSets = List.of();
 
-    /// Time after which work that a start postpones is done.
+    /// Time by which the work that is deferred at startup has finished.
     private static final int LATER_SECONDS = 10;
 
     /// Measured values by set of options and name.
@@ -95,7 +94,7 @@ final class StartupBenchmark extends ClusterBenchmark {
                         System.out.printf("    %s: %.0f%n", figure, values.getLast()));
     }
 
-    /// Returns the threads with the most processor time, in ms.
+    /// Returns the threads with the most CPU time, in ms.
     private static String threads(long pid) throws IOException {
         return ProcessUsage.busiest(ProcessUsage.byThread(pid)).stream()
                 .map(each -> each.getKey() + " " + each.getValue().nanos() / 1_000_000)

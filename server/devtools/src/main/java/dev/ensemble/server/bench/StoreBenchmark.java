@@ -14,10 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Measures a disk with the storage code of a member: syncs of the log, and flushes of changed
-/// znodes to the stored state.
+/// Measures a disk with the storage code of a member: log syncs, and flushes of changed znodes to
+/// the checkpoint.
 ///
-/// Works in temporary folders and deletes them.
+/// Works in temporary directories and deletes them.
 public final class StoreBenchmark {
     private static final List<Integer> BATCHES = List.of(1, 8, 64, 512);
 
@@ -27,7 +27,7 @@ public final class StoreBenchmark {
     private final long nanosEach;
     private final TxnCodec codec = new TxnCodec();
 
-    /// @param folder a folder on the disk to measure
+    /// @param folder a directory on the disk to measure
     /// @param znodes number of znodes in the stored tree
     /// @param size bytes of data of each znode
     /// @param millisEach how long to measure each batch size of the log

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/// `ensemble bench storing`. Latency counts from the time at which each write was due.
+/// `ensemble bench storing`. Latency is measured from the time at which each write was due.
 @Command(
         name = "storing",
         description =
@@ -73,14 +73,14 @@ final class StoringBenchmark extends ClusterBenchmark {
 
     private static final int MAX_PENDING = 5000;
 
-    /// A line that a member logs when it has stored its state.
+    /// The line that a member logs after it has written a checkpoint.
     private static final Pattern STORED =
             Pattern.compile("time=(\\S+) .* millis=\"(\\d+)\" msg=checkpoint written");
 
     /// @param dueMillis when the write was due, in ms since 1970
     private record Write(long dueMillis, long nanos) {}
 
-    /// A time in which some member stored its state, in ms since 1970.
+    /// An interval in which some member wrote a checkpoint, in ms since 1970.
     private record Storing(long from, long to) {
         boolean contains(Write write) {
             return write.dueMillis >= from && write.dueMillis <= to;

@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// `ensemble bench write-cost`. Its counts stay the same on a busy machine, where times do not.
+/// `ensemble bench write-cost`. It reports counts, which unlike times are stable on a busy machine.
 @Command(
         name = "write-cost",
         description =
@@ -53,8 +53,8 @@ final class WriteCostBenchmark extends ClusterBenchmark {
 
     private record Cost(String role, String thread) {}
 
-    /// Returns the usage since the start of all members by role and thread, those of one kind
-    /// together.
+    /// Returns the members' usage since startup, by role and thread. Threads of one kind are
+    /// summed.
     private static Map<Cost, Usage> usage(EnsembleCluster members, int leader) throws IOException {
         var all =
                 new TreeMap<Cost, Usage>(

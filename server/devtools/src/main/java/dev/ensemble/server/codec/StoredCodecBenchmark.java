@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.State;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// Measures [TxnReader] and [StoredZnodeReader] beside Protobuf's generated parsers, with 100 bytes
-/// of data. Run by `ensemble bench fast-paths`.
+/// Compares [TxnReader] and [StoredZnodeReader] with Protobuf's generated parsers, on 100 bytes of
+/// data. Run by `ensemble bench fast-paths`.
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

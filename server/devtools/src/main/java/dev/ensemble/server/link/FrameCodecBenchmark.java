@@ -23,7 +23,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Measures [FastPathCodec] beside [LinkCodec] and Protobuf. One operation encodes and decodes the
+/// Compares [FastPathCodec] with [LinkCodec] and Protobuf. One operation encodes and decodes the
 /// proposal, the ack and the commit of a write of 100 bytes, in direct memory as on a link. Run by
 /// `ensemble bench fast-paths`.
 @State(Scope.Benchmark)

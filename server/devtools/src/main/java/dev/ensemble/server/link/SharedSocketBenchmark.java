@@ -26,7 +26,7 @@ import java.net.Socket;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// Measures [SharedSocket] beside Netty's own way to write from another thread, which wakes the
+/// Compares [SharedSocket] with Netty's own way to write from another thread, which wakes the
 /// channel's event loop. One operation sends 200 bytes over loopback and reads them at the other
 /// end. Needs Linux. Run by `ensemble bench fast-paths`.
 @State(Scope.Benchmark)

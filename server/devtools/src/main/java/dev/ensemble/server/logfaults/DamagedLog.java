@@ -27,16 +27,16 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The files of one log through one incident: written, damaged, and recovered by a start. Only the
-/// zxids of its entries matter.
+/// The files of one log through one incident: written, corrupted, and recovered at startup. Only
+/// the zxids of its entries matter.
 public final class DamagedLog {
     /// @param committed the commit point that was known when the entry was appended
     public record Entry(long zxid, long committed) {}
 
-    /// What a start finds.
+    /// The result of startup recovery.
     ///
     /// @param end the log continues from the checkpoint up to here
-    /// @param damage null if the start believes that nothing is missing
+    /// @param damage null if recovery detects nothing missing
     public record Recovered(long end, long committed, @Nullable LogDamage damage) {}
 
     /// See [LogSearch.Run].
@@ -71,7 +71,7 @@ public final class DamagedLog {
     private final TxnLog log;
     private final List<Written> batches = new ArrayList<>();
 
-    /// What the end marker may say after a power loss: anything since it was last synced.
+    /// The values that the end marker may have after a power loss: any since it was last synced.
     private final List<byte[]> unsyncedMarkers = new ArrayList<>();
 
     /// Writes durable entries, in batches of random size.
@@ -127,13 +127,13 @@ public final class DamagedLog {
         return Objects.requireNonNull(disk.files.get(file));
     }
 
-    /// Cuts the power while one more batch is written: the part of it in some block is missing.
+    /// Simulates a power loss while one more batch is written: its part in one block is missing.
     public void interruptWrite(List<Entry> entries) {
         byte[] marker = content(MARKER).clone();
         try {
             Written torn = append(entries);
             int end = torn.offset() + torn.bytes().length;
-            // Not in the padding, whose zeroes nobody would miss.
+            // Not in the padding: losing its zeroes would have no effect.
             int block = (torn.offset() + random.below(torn.bytes().length - 8)) / BLOCK_BYTES;
             int from = Math.max(torn.offset(), block * BLOCK_BYTES);
             int to = Math.min(end, (block + 1) * BLOCK_BYTES);
@@ -144,7 +144,7 @@ public final class DamagedLog {
         disk.files.put(MARKER, marker);
     }
 
-    /// Closes the log, as an orderly stop does.
+    /// Closes the log, as a clean shutdown does.
     public void close() {
         try {
             log.close();
@@ -162,12 +162,11 @@ public final class DamagedLog {
         }
     }
 
-    /// Deletes the directory with all files.
     public void deleteAll() {
         disk.delete(FOLDER);
     }
 
-    /// Harms a place in a random batch. That is often the last one, or one after `zxid`.
+    /// Corrupts a position in a random batch, often the last batch or one after `zxid`.
     public void harm(Harm harm, long zxid) {
         List<Written> later =
                 batches.stream().filter(each -> each.entries().getLast().zxid() > zxid).toList();
@@ -214,7 +213,7 @@ public final class DamagedLog {
         return zxids;
     }
 
-    /// Opens the log as a start does, see [LogScan#damage].
+    /// Opens the log as startup does, see [LogScan#damage].
     public Recovered recover(long checkpointZxid, long currentEpoch, long syncedZxid) {
         try {
             LogScan scan = LogScan.read(disk, FOLDER, checkpointZxid, (_, _) -> {});

@@ -1,4 +1,4 @@
-/// Damages the blocks of a real log in memory, and lets the store's own code recover it. The
+/// Corrupts the blocks of a real log in memory, and lets the store's own code recover it. The
 /// simulation uses the outcome, so it tests that code together with the protocol.
 ///
 /// Deterministic like the simulation, but not pure, since it imports `store.log`. Start with

@@ -80,7 +80,7 @@ public class WatchesBenchmark {
         return heard;
     }
 
-    /// A connection that sets a hundred watches and ends.
+    /// A connection that sets a hundred watches and closes.
     @Benchmark
     public int comeAndGo() {
         Integer watcher = -1;

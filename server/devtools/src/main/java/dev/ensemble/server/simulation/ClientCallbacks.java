@@ -3,21 +3,20 @@ package dev.ensemble.server.simulation;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.tree.AppliedTxn;
 
-/// The client's side of a connection: callbacks for what a [SimulatedProcess] answers.
+/// The client's side of a connection: callbacks for the responses of a [SimulatedProcess].
 interface ClientCallbacks {
-    /// Returns whether this client has sent closeSession and waits for the answer.
+    /// Returns whether this client has sent closeSession and awaits the reply.
     boolean isClosingSession();
 
     void onClosed(SimulatedProcess from);
 
-    /// The member has answered a ping.
     default void onPingAnswered(SimulatedProcess from) {}
 
     void onRefused(SimulatedProcess from);
 
     void onAttached(SimulatedProcess from, Session given, long zxid);
 
-    /// The member made or resumed a local session.
+    /// The member created or resumed a local session.
     void onLocallyAttached(SimulatedProcess from, Session given);
 
     /// The member closed the local session at the client's request.
@@ -27,6 +26,6 @@ interface ClientCallbacks {
 
     void onReply(SimulatedProcess from, long answered, AppliedTxn applied);
 
-    /// The member failed on this request before it reached a leader.
+    /// The request failed on the member before it reached a leader.
     void onFailed(SimulatedProcess from, long answered);
 }

@@ -4,10 +4,10 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// Counts how often each relevant situation occurred. Seeds that never meet a situation prove
+/// Counts how often each relevant situation occurred. Seeds that never reach a situation prove
 /// nothing about it.
 public final class Coverage {
-    /// A situation that the seeds together must meet.
+    /// A situation that at least one seed must reach.
     public enum Situation {
         ESTABLISHED_LEADERS,
         DUELING_CANDIDATES,
@@ -119,7 +119,7 @@ public final class Coverage {
         EVENTS
     }
 
-    /// Each count in an array of its own, so that counting creates no object.
+    /// Each count is in its own array, so that counting allocates nothing.
     private final Map<Situation, long[]> counts = new EnumMap<>(Situation.class);
 
     void count(Situation what) {

@@ -5,7 +5,7 @@ import dev.ensemble.server.simulation.core.SeededRandom;
 
 /// The faults of a wide-area network that all members share. None of them may cause an election.
 final class DistanceFaults {
-    /// Members need this long to notice another round trip.
+    /// Time that members need to notice a change of the round-trip time.
     private static final long MEASURING_NANOS = Schedule.SECONDS;
 
     private final SimulatedNetwork network;
@@ -20,7 +20,7 @@ final class DistanceFaults {
         this.random = simulation.random;
     }
 
-    /// Moves the members apart for a while, and lets one of them lose packets.
+    /// Adds latency between the members for a while, and makes one of them lose packets.
     void addLatency(SimulatedHost lossy) {
         if (isDistant) {
             return;

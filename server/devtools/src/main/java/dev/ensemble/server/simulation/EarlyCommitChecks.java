@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /// Early commits (safety rule 19) as one process sees them: their invariants, the mutations that
-/// break them, and the behaviour of the previous release, which does not know them.
+/// break them, and the behavior of the previous release, which does not support them.
 ///
-/// That an early commit is on the disks of a quorum is checked by [Invariants], like any commit.
+/// [Invariants] checks that an early commit is on the disks of a quorum, as for any commit.
 final class EarlyCommitChecks {
     private final SimulatedProcess process;
     private final Simulation simulation;
@@ -69,7 +69,7 @@ final class EarlyCommitChecks {
         }
     }
 
-    /// Returns what the member sends in place of this message; null for nothing.
+    /// Returns what the member sends in place of this message; null to send nothing.
     @Nullable Message outgoing(int to, Message message) {
         if (isPreviousRelease && message instanceof Message.Ack && to != peer.leader()) {
             return null;
@@ -77,7 +77,8 @@ final class EarlyCommitChecks {
         if (message instanceof Message.SyncRequest(long sequence)) {
             syncFloors.putIfAbsent(sequence, simulation.invariants.lastCommitted());
         }
-        // A sync that overtook a write of its own member would be noticed for that reason.
+        // Skips a sync that would overtake a write of its own member: it would be caught for that
+        // reason instead.
         if (simulation.mutation == Mutation.SYNC_AT_COMMIT_POINT
                 && message instanceof Message.SyncReply reply
                 && peer.history().uncommitted().stream()
@@ -113,7 +114,8 @@ final class EarlyCommitChecks {
         };
     }
 
-    /// Clients check their syncs too, but a member often has more by chance than it waits for.
+    /// Clients check their syncs too, but by chance a member has often applied more than it waits
+    /// for.
     private void checkSyncReply(Message.SyncReply reply) {
         Long floor = syncFloors.remove(reply.sequence());
         Violation.unless(

@@ -35,7 +35,7 @@ final class EpochInvariants {
     /// alone.
     private final Map<Long, Long> initialHistoryEnds = new HashMap<>();
 
-    /// By epoch whose leader has handed over: the end of that leader's log.
+    /// By epoch whose leader has transferred leadership: the end of that leader's log.
     private final Map<Long, Long> finalZxids = new HashMap<>();
 
     private final Set<AckEpochSent> ackEpochsSent = new HashSet<>();
@@ -43,7 +43,7 @@ final class EpochInvariants {
     /// The highest epoch that has had an established leader.
     private long lastEpoch;
 
-    /// @param all gives the committed history and the disks
+    /// @param all provides the committed history and the disks
     EpochInvariants(Invariants all, Coverage coverage) {
         this.all = all;
         this.coverage = coverage;
@@ -63,7 +63,7 @@ final class EpochInvariants {
         }
     }
 
-    /// Returns whether the leader of this epoch has handed over.
+    /// Returns whether the leader of this epoch has transferred leadership.
     boolean isHandedOver(long epoch) {
         return finalZxids.containsKey(epoch);
     }
@@ -150,8 +150,9 @@ final class EpochInvariants {
         }
     }
 
-    /// Checks a hand-over: everything proposed in the epoch is committed, and the successor has it
-    /// on disk. A disk that was lost too recently for the leader to know counts as well.
+    /// Checks a leadership transfer: everything proposed in the epoch is committed, and the
+    /// successor has it on disk. A disk that was lost too recently for the leader to know counts as
+    /// well.
     private void onHandOver(int myid, long epoch, int successor) {
         long end = all.disk(myid).expectedEnd();
         QuorumConfig.Server named = all.ensemble().members().get(successor);
@@ -169,8 +170,8 @@ final class EpochInvariants {
                 Invariants.lazyText(all.disk(successor).durableEnd()),
                 Invariants.lazyText(end),
                 Invariants.lazyText(all.lastCommitted()));
-        // A leader that was paused during the election of another one knows no later configuration.
-        // No member follows it.
+        // A leader that was paused while another one was elected does not know later
+        // configurations. No member follows it.
         boolean deposed = Zxid.epoch(all.lastCommitted()) > epoch;
         Violation.unless(
                 lost || deposed || all.isVoter(successor),
@@ -330,7 +331,7 @@ final class EpochInvariants {
                         all.ensemble(), myid, all.disk(myid).identity().incarnation())) {
             coverage.count(Coverage.Situation.LEADERS_THAT_DO_NOT_VOTE);
         }
-        // Later epochs do not count: a leader that was paused may be the last to hear that it was
+        // Later epochs do not count: a leader that was paused may be the last to learn that it was
         // replaced.
         int known = all.history().size();
         while (known > 0 && Zxid.epoch(all.history().get(known - 1).zxid()) > epoch) {

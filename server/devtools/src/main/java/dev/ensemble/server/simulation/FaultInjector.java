@@ -31,8 +31,8 @@ final class FaultInjector {
     private final SeededRandom random;
     private final DistanceFaults distance;
 
-    /// Random choices about lost disks. A source of its own, so that the other choices of a seed
-    /// stay as they were.
+    /// Random choices about lost disks. A separate source, so that they do not affect the other
+    /// choices of a seed.
     private final SeededRandom diskRandom;
 
     /// After this time without disruptions the members must have recovered from the last one.
@@ -180,8 +180,8 @@ final class FaultInjector {
         }
     }
 
-    // Requests of operators to the leader. The ids of hand-overs are even, those of membership
-    // changes odd.
+    // Operators' requests to the leader. The ids of leadership transfers are even, those of
+    // membership changes odd.
 
     void requestHandOver() {
         for (SimulatedHost host : simulation.hosts()) {
@@ -194,8 +194,8 @@ final class FaultInjector {
     }
 
     private void requestMembershipChange() {
-        // A voter with a new disk that is not readmitted yet uses up the failure that a smaller
-        // configuration could not tolerate in addition.
+        // A voter with a new disk that is not readmitted yet already counts as a failure, which a
+        // smaller configuration could not tolerate as well.
         for (QuorumConfig ensemble : simulation.invariants.activeConfigurations()) {
             if (!ensemble.voters().stream().allMatch(id -> isVoterWithCurrentDisk(id, ensemble))) {
                 return;
@@ -237,8 +237,7 @@ final class FaultInjector {
                 member.moreAddresses());
     }
 
-    /// Asks for one change after the other until the members are again those that the configuration
-    /// files declare.
+    /// Requests one change after another until the members again match the configuration files.
     private void restoreDeclaredMembers() {
         QuorumConfig present = simulation.invariants.ensemble();
         if (simulation.invariants.formed() && !simulation.membership.isDeclared(present)) {
@@ -260,10 +259,11 @@ final class FaultInjector {
         schedule.after(300 * Schedule.MILLIS, this::restoreDeclaredMembers);
     }
 
-    /// Returns the next configuration to ask for on the way back to the declared one.
+    /// Returns the next configuration to request on the way back to the declared one.
     ///
-    /// Sometimes an intermediate one. A leader that is the only voter, and that shall have no
-    /// weight or not vote at all, has no successor to hand over to, so that change takes two steps.
+    /// That may be an intermediate one. A leader that is the only voter, and that is to lose its
+    /// weight or its vote, has no successor to transfer leadership to, so that change takes two
+    /// steps.
     private QuorumConfig nextStepTowards(QuorumConfig declared, QuorumConfig present) {
         if (random.happens(0.7)) {
             return declared;
@@ -343,7 +343,7 @@ final class FaultInjector {
                 });
     }
 
-    // Unneeded elections.
+    // Unnecessary elections.
 
     /// A disruption has occurred: a leader may lose its leadership.
     void onDisruption() {
@@ -351,7 +351,7 @@ final class FaultInjector {
         stableEpoch = 0;
     }
 
-    /// A member leads. It must stay leader if all members run and reach each other, and have for a
+    /// A member leads. It must stay leader if all members have been running and reachable for a
     /// while, however slow they are (safety rule 12).
     void onLeaderTick(int myid, long epoch) {
         if (!stopped
@@ -416,8 +416,8 @@ final class FaultInjector {
     private void crash(SimulatedHost host, boolean power) {
         SimulatedProcess process = host.process();
         if (process == null || host.disk().isRolledBack()) {
-            // Each start increases the start counter of the rolled-back disk. After enough starts
-            // its peers could not tell any more that it is old.
+            // Each start increments the start counter of the rolled-back disk. After enough starts
+            // its peers could no longer detect that it is old.
             return;
         }
         onDisruption();
@@ -494,8 +494,8 @@ final class FaultInjector {
 
     private void loseDisk(SimulatedHost host) {
         if (simulation.membership.declared().voters().equals(Set.of(host.myid()))) {
-            // The configuration file of a single member lets it form an ensemble alone. Where
-            // voters were added, the file must say bootstrap=bootstrapped before a disk may be
+            // The configuration file of a single member lets it form an ensemble alone. Once voters
+            // have been added, the file must contain bootstrap=bootstrapped before a disk may be
             // lost.
             return;
         }
@@ -517,7 +517,7 @@ final class FaultInjector {
         }
     }
 
-    /// Returns whether no acknowledged write can be lost with this disk.
+    /// Returns whether this disk can be lost without losing an acknowledged write.
     ///
     /// The committed configuration must keep a quorum of disks. A proposed configuration must keep
     /// at least one disk of each quorum: the worst result is then a [StuckMembershipChange].
@@ -551,7 +551,7 @@ final class FaultInjector {
         return losesDisks() ? Schedule.SECONDS : Long.MAX_VALUE;
     }
 
-    /// Copies a disk sometimes, between two starts or at any time.
+    /// Sometimes copies a disk, between two starts or at any time.
     void copyDiskSometimes(SimulatedDisk disk) {
         if (losesDisks() && diskRandom.happens(COPY_PROBABILITY)) {
             disk.copy();
@@ -559,8 +559,8 @@ final class FaultInjector {
         }
     }
 
-    /// Returns whether every other member has on disk that it saw a later start of this disk than
-    /// the next one on the copy.
+    /// Returns whether every other member has stored a later start of this disk than the next start
+    /// of the copy.
     ///
     /// A member that has not seen a later start would accept the old disk.
     private boolean isRollbackDetectable(SimulatedHost host) {
@@ -600,7 +600,7 @@ final class FaultInjector {
         }
     }
 
-    /// Returns whether this member votes with its present disk, and knows so.
+    /// Returns whether this member votes with its current disk, and knows that it does.
     ///
     /// While a change of incarnations is not known to be committed, members need a quorum with the
     /// old incarnations too.
@@ -628,7 +628,7 @@ final class FaultInjector {
     }
 
     private void hangDisks(List<SimulatedHost> some) {
-        // A second hang would mostly stop all commits, and the first one would show nothing.
+        // A second hang would usually stop all commits, so the first one would test nothing.
         if (schedule.nowNanos() < hungUntilNanos) {
             return;
         }

@@ -15,13 +15,13 @@ final class FrameSizes {
 
     private FrameSizes() {}
 
-    /// Returns bytes of about the length of the encoded transaction.
+    /// Returns a placeholder of about the length of the encoded transaction.
     static byte[] encoded(Txn txn) {
         long bytes = SizeEstimates.of(txn);
         return bytes <= FrameLimits.ALWAYS_FITS_BYTES ? SMALL : new byte[(int) bytes];
     }
 
-    /// Returns whether every member accepts the frame, also those of the previous release.
+    /// Returns whether every member accepts the frame, including those of the previous release.
     static boolean isAccepted(Message message) {
         if (message instanceof Message.CopiedEntries copy) {
             return isAccepted(copy.run());

@@ -20,11 +20,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// A client that sends random requests of every kind, also malformed ones: any password and
-/// time-out, sessions of other clients, any path, data and version, to members in any role.
+/// A client that sends random requests of every kind, including malformed ones: any password and
+/// timeout, sessions of other clients, any path, data and version, to members in any role.
 ///
-/// Each request must get one answer, and no connect may get the session of another client.
-/// [SimulatedClient] checks that other clients are not affected.
+/// Each request must get exactly one reply, and no connect may obtain the session of another
+/// client. [SimulatedClient] checks that other clients are not affected.
 final class FuzzingClient implements ClientCallbacks {
     private static final List<Integer> TIMEOUTS_MILLIS =
             List.of(2000, 4000, 0, -1, 1, Integer.MIN_VALUE, InjectedErrors.TIMEOUT_MILLIS);
@@ -98,12 +98,11 @@ final class FuzzingClient implements ClientCallbacks {
         simulation.schedule.after(1 + random.around(40 * Schedule.MILLIS), this::step);
     }
 
-    /// Sends no more requests.
     void stopRequests() {
         stopped = true;
     }
 
-    /// Returns whether this client has disconnected and expects no answer.
+    /// Returns whether this client has disconnected and expects no reply.
     boolean isIdle() {
         return process == null && pending.isEmpty();
     }
@@ -113,7 +112,7 @@ final class FuzzingClient implements ClientCallbacks {
         return pending.stream().anyMatch(PendingRequest::closes);
     }
 
-    // Connects.
+    // Connections.
 
     private void connect() {
         SimulatedProcess at = simulation.host(1 + random.below(simulation.size())).process();
@@ -152,8 +151,8 @@ final class FuzzingClient implements ClientCallbacks {
         return random.bytes(isLong ? random.below(40) : Session.PASSWORD_BYTES);
     }
 
-    /// Members read no requests while they do not serve. Some requests arrive anyway, as those that
-    /// were read just before.
+    /// Members read no requests while they do not serve. Some requests arrive anyway, like those
+    /// that were read just before.
     private void send(SimulatedProcess at, Input request) {
         if (random.happens(0.2)) {
             at.submit(request);
@@ -310,7 +309,7 @@ final class FuzzingClient implements ClientCallbacks {
         };
     }
 
-    // Answers.
+    // Replies.
 
     @Override
     public void onLocallyClosed(SimulatedProcess from, long answered) {
@@ -321,7 +320,7 @@ final class FuzzingClient implements ClientCallbacks {
 
     @Override
     public void onSynced(SimulatedProcess from, long answered) {
-        // A sync may be answered before earlier writes; the real connection then delays the answer.
+        // A sync may complete before earlier writes; the real connection then delays its reply.
         if (from == process) {
             Violation.unless(
                     pending.removeIf(request -> request.number == answered),
@@ -356,9 +355,9 @@ final class FuzzingClient implements ClientCallbacks {
                 applied.zxid());
     }
 
-    /// Removes the answered request from the pending ones.
+    /// Removes the completed request from the pending ones.
     ///
-    /// @return null for an answer on an earlier connection
+    /// @return null for a reply on an earlier connection
     private @Nullable PendingRequest takePending(SimulatedProcess from, long answered) {
         if (from != process) {
             return null;

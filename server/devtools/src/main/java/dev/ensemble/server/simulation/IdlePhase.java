@@ -18,10 +18,10 @@ final class IdlePhase {
     /// Enough for the shorter sessions to expire.
     private static final long SETTLE_NANOS = 20 * Schedule.SECONDS;
 
-    /// Time for a member to notice that its timeout has passed: a turn of its links and a tick.
+    /// Time for a member to notice that its timeout has expired: a turn of its links and a tick.
     private static final long NOTICE_NANOS = 150 * Schedule.MILLIS;
 
-    /// Across longer distances, elections and confirmations may outlast a lease.
+    /// With longer round trips, elections and confirmations may outlast a lease.
     private static final long MAX_ROUND_TRIP_NANOS = 20 * Schedule.MILLIS;
 
     private final Simulation simulation;
@@ -45,7 +45,7 @@ final class IdlePhase {
         simulation.trace.add(0, "idle", "clients only ping");
         clients.stream().filter(client -> !stays(client)).forEach(SimulatedClient::leave);
         simulation.runFor(
-                10 * Schedule.SECONDS); // A member that has just been linked gets more time.
+                10 * Schedule.SECONDS); // A member with a new link gets more time.
         Violation.unless(
                 simulation.await(
                         SETTLE_NANOS, () -> processes.stream().allMatch(SimulatedProcess::isIdle)),

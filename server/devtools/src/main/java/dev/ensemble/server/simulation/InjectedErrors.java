@@ -11,10 +11,10 @@ import java.util.List;
 
 /// Errors thrown inside a member while it processes certain requests, as a bug would. Each must
 /// fail that one request and nothing else (safety rule 4): an error that stopped the leader would
-/// meet the next leader too, since clients ask again.
+/// stop the next leader too, since clients retry.
 ///
 /// A write fails if its connection has the identity [#ID], a connect if its password is [#PASSWORD]
-/// or its time-out [#TIMEOUT_MILLIS], and the close of a session if one of its ephemerals begins
+/// or its timeout [#TIMEOUT_MILLIS], and the close of a session if one of its ephemerals begins
 /// with [#EPHEMERAL].
 final class InjectedErrors {
     static final Id ID = new Id("broken", "");

@@ -80,8 +80,8 @@ final class Invariants {
         }
     }
 
-    /// Returns whether these are the same object. Transactions are passed on as objects, so another
-    /// object is another request.
+    /// Returns whether these are the same object. Transactions are passed by reference, so a
+    /// different object is a different request.
     @SuppressWarnings("ReferenceEquality")
     private static boolean isSame(Object one, Object other) {
         return one == other;
@@ -182,7 +182,7 @@ final class Invariants {
         return committedHistory.isEmpty() ? Tree.initial() : committedHistory.getLast().tree();
     }
 
-    /// Quorum-loss recovery has made all content of this disk committed.
+    /// Quorum-loss recovery has committed everything on this disk.
     void commitByRecovery(int myid, SimulatedDisk disk) {
         Violation.unless(
                 disk.holds(lastCommitted()),
@@ -272,7 +272,7 @@ final class Invariants {
         return voter.incarnation() == 0 || voter.incarnation() == incarnation;
     }
 
-    /// Returns whether a member, with its present disk, is a voter of the latest committed
+    /// Returns whether a member, with its current disk, is a voter of the latest committed
     /// configuration.
     boolean isVoter(int myid) {
         return isVoter(ensemble(), myid, disk(myid).identity().incarnation());
@@ -448,8 +448,8 @@ final class Invariants {
         coverage.count(Coverage.Situation.TRUNCATIONS);
     }
 
-    /// Checks that nothing is committed of the entries after `zxid`, up to `end`, that a member
-    /// removes from its log.
+    /// Checks that none of the entries that a member removes from its log, after `zxid` up to
+    /// `end`, is committed.
     private void checkKeepsCommitted(int myid, long zxid, long end, String does, String rule) {
         for (int at = committedHistory.size() - 1;
                 at >= 0 && committedHistory.get(at).zxid() > zxid;

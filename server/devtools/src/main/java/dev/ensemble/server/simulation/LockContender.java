@@ -7,11 +7,11 @@ import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
 
-/// One client's part in the contest for a lock: an ephemeral that all clients want to create.
+/// One client that contends for a lock: an ephemeral that all clients try to create.
 ///
 /// Follows the rules of Curator's recipes. A client owns the lock from the reply to its create
-/// until it releases the lock, closes its session or loses its connection. After a new connection
-/// it deletes the ephemeral of its session, if that still exists, and contends again.
+/// until it releases the lock, closes its session or loses its connection. After reconnecting it
+/// deletes the ephemeral of its session, if that still exists, and contends again.
 final class LockContender {
     static final String PATH = "/lock";
 
@@ -47,9 +47,9 @@ final class LockContender {
         hasLeftover = false;
     }
 
-    /// The create was refused.
+    /// The create was rejected.
     ///
-    /// @param tree as of that refusal
+    /// @param tree as of that rejection
     void refused(Tree tree, long session) {
         Stat stat = tree.stat(PATH);
         hasLeftover = stat != null && stat.ephemeralOwner() == session;

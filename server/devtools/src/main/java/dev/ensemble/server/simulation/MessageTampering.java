@@ -6,7 +6,7 @@ import dev.ensemble.server.zab.Message;
 
 import java.util.List;
 
-/// Changes messages on their way as the active [Mutation] demands, so that their sender seems to
+/// Alters messages in transit as the active [Mutation] requires, so that their sender seems to
 /// break a rule of the protocol.
 final class MessageTampering {
     private static final double HIGH_PROBABILITY = 0.5;

@@ -7,14 +7,14 @@ import java.util.Set;
 
 /// Deliberate faults that the simulation must catch. Each breaks one guarantee that the protocol
 /// relies on, by changing what the disk, the network or a member's environment does. To the other
-/// members this looks like a member whose code leaves out the step in question.
+/// members this looks like a member whose code omits the step in question.
 ///
-/// A mutation that no seed notices means that an invariant is missing or cannot fail. `ensemble
-/// simulate --mutation all` searches a failing seed for each of them. The constants' names are the
-/// values of that option.
+/// A mutation that no seed detects means that an invariant is missing or cannot fail. `ensemble
+/// simulate --mutation all` searches for a failing seed for each of them. The constants' names are
+/// the values of that option.
 ///
-/// A mutation that few seeds notice names the faults that it takes. Its runs have no others, so
-/// that the search is short.
+/// A mutation that few seeds detect names the faults that expose it. Its runs have no other faults,
+/// which shortens the search.
 public enum Mutation {
     NONE,
     /// The disk confirms a write that a crash can still lose.
@@ -37,15 +37,15 @@ public enum Mutation {
     MESSAGES_SWAPPED,
     /// The network drops single messages, and the link stays up.
     MESSAGES_LOST,
-    /// A snapshot holds an older state than its zxid says.
+    /// A snapshot holds an older tree than its zxid indicates.
     SNAPSHOT_TOO_OLD,
-    /// One member reports another tree digest than the others.
+    /// One member reports a different tree digest from the others.
     TREE_DIFFERS,
     /// A member whose disk was lost comes back empty, with the incarnation of the lost disk.
     INCARNATION_KEPT,
     /// A member whose log has lost entries votes as if it had never had them.
     DAMAGE_IGNORED,
-    /// A start deletes what follows a gap in the log.
+    /// Startup deletes what follows a gap in the log.
     SUSPECT_FILES_DELETED,
     /// Members ignore the start counters of other disks.
     STARTS_FORGOTTEN,
@@ -61,7 +61,7 @@ public enum Mutation {
     ACKS_OF_ANY_EPOCH,
     /// A leader answers a sync with its commit point, which a follower may be ahead of.
     SYNC_AT_COMMIT_POINT,
-    /// A leader answers the sync of any learner at once, even if the two are no quorum.
+    /// A leader answers the sync of any learner at once, even if the two are not a quorum.
     SYNC_WITHOUT_A_QUORUM,
     /// A member reports an older end of its log than it has, so a member with less history can
     /// become leader.
@@ -87,20 +87,20 @@ public enum Mutation {
     HEARTBEATS_WAIT_FOR_WORK,
     /// A member that was idle once keeps its heartbeats slow, also while a client waits.
     STAYS_IDLE,
-    /// Members take heartbeats for health, however far a disk is behind.
+    /// Members treat heartbeats as proof of health, however far behind a disk is.
     PROGRESS_IGNORED,
     /// Timeouts do not grow with the round trip.
     ROUND_TRIPS_IGNORED,
-    /// Members do not tell each other whom they reach.
+    /// Members do not report to each other which peers they can reach.
     REACH_UNREPORTED,
     /// The network drops requests that upgrade a local session to a global one.
     UPGRADES_LOST,
     /// A member accepts clients that have seen a higher zxid than its own.
     LETS_ANYBODY_IN,
-    /// A member that lost its leader serves its clients for a whole session time-out.
+    /// A member that lost its leader serves its clients for a full session timeout.
     LEASES_IGNORED;
 
-    /// Returns the only faults of runs with this mutation; empty: each seed chooses.
+    /// Returns the only faults to inject with this mutation; empty: each seed chooses.
     Set<Fault> shownBy() {
         return switch (this) {
             case INCARNATION_KEPT -> Set.of(Fault.DISK_LOST, Fault.ISOLATE);

@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
-/// A partition that lasts, in a healthy ensemble under load (safety rule 23). If any voter reaches
-/// a quorum there must soon be a leader. It must end up where the most members can follow it, and
-/// stay there. Members that cannot serve must release their clients.
+/// A lasting partition in a healthy ensemble under load (safety rule 23). If any voter reaches a
+/// quorum, there must soon be a leader. Leadership must move to the voter that the most members can
+/// follow, and stay there. Members that cannot serve must release their clients.
 final class PartitionPhase {
     /// Followers notice each other's silence after this time.
     private static final long DETECTION_NANOS = 2 * Schedule.SECONDS;
@@ -34,7 +34,7 @@ final class PartitionPhase {
     private final QuorumConfig members;
     private final SeededRandom random;
 
-    /// Since when each member has not served.
+    /// When each member stopped serving.
     private final Map<Integer, Long> stoppedNanos = new HashMap<>();
 
     private long limitNanos;
@@ -69,7 +69,8 @@ final class PartitionPhase {
         return true;
     }
 
-    /// Cuts random pairs, or all but those of one hub. The hub may miss some writes first.
+    /// Cuts the links of random pairs, or all links except those of one hub. The hub may miss some
+    /// writes first.
     private void partition() {
         int hub = 1 + random.below(simulation.size());
         double probability = random.happens(0.5) ? 0.25 : 0.5;
@@ -99,7 +100,7 @@ final class PartitionPhase {
         }
     }
 
-    /// Most links go silent in both directions. Some do in one, and some are reset.
+    /// Most links go silent in both directions, some in only one, and some are reset.
     private void cut(int a, int b) {
         simulation.trace.add(a, "partition", "from " + b);
         int kind = random.below(8);
@@ -115,7 +116,7 @@ final class PartitionPhase {
     }
 
     private void checkPlacement() {
-        // Until all members have noticed the cuts, a transfer may go by the network as it was.
+        // Until all members have noticed the cuts, a transfer may be based on the old topology.
         var _ = await(DETECTION_NANOS + simulation.longestTimeoutNanos(), () -> false);
         long before = simulation.coverage.countOf(Coverage.Situation.ESTABLISHED_LEADERS);
         require(
@@ -140,7 +141,7 @@ final class PartitionPhase {
                 "nothing is committed");
     }
 
-    /// Returns whether there is a leader that reaches a quorum, and all that it reaches serve.
+    /// Returns whether a leader reaches a quorum, and all members that it reaches serve.
     private boolean isLed() {
         SimulatedProcess leader = leader();
         return leader != null
@@ -185,7 +186,7 @@ final class PartitionPhase {
         return SimulatedMembership.isQuorum(members, reachedBy(member));
     }
 
-    /// Returns whether members from `next` on can complete these to a fully connected quorum.
+    /// Returns whether members from `next` on can extend this set to a fully connected quorum.
     private boolean hasConnectedQuorum(Set<Integer> connected, int next) {
         if (next > simulation.size()) {
             return SimulatedMembership.isQuorum(members, connected);

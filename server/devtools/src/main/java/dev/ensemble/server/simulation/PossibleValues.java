@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// The values that each path of one client may have, as far as the client can know: that of the
-/// last acknowledged write, and those of later writes without an answer.
+/// last acknowledged write, and those of later writes without a reply.
 final class PossibleValues {
     /// Stands for a znode that does not exist.
     static final String ABSENT = "(absent)";
@@ -21,7 +21,7 @@ final class PossibleValues {
     private final Map<String, Set<String>> byPath = new TreeMap<>();
 
     /// Values that may still appear at a path, whatever was written since. They were requested in a
-    /// lost local session: only its member knows that session, so nothing ends it when the client
+    /// lost local session: only its member knows that session, so nothing closes it when the client
     /// gets a new one.
     private final Map<String, Set<String>> late = new TreeMap<>();
 
@@ -44,14 +44,14 @@ final class PossibleValues {
         return Collections.min(at(path));
     }
 
-    /// A write of this value got no answer.
+    /// A write of this value got no reply.
     void add(String path, String value) {
         var more = new HashSet<>(at(path));
         more.add(value);
         byPath.put(path, more);
     }
 
-    /// An answer shows the only possible value.
+    /// A reply has established the only possible value.
     void set(String path, String value) {
         byPath.put(path, Set.of(value));
     }

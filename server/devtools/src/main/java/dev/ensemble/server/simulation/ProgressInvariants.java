@@ -16,7 +16,7 @@ import java.util.Set;
 ///
 /// The facts come from the disks and the committed history, not from the member's own measurements.
 final class ProgressInvariants {
-    /// `syncLimit`, and time for the news of a commit to reach a member and for a hand-over.
+    /// `syncLimit`, plus time for a member to learn of a commit and for a leadership transfer.
     private static final long LIMIT_NANOS =
             SimulatedProcess.HEARTBEATS.stuckNanos() + 3 * Schedule.SECONDS;
 

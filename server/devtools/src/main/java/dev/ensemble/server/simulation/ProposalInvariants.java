@@ -40,8 +40,8 @@ final class ProposalInvariants {
     }
 
     /// Checks the policy for full disks (safety rule 13): once no quorum has space, and the leader
-    /// has had the time to learn of it, no leader proposes a transaction that makes data grow.
-    /// Fails for a leader that proposes what it should refuse.
+    /// has had time to learn of it, no leader proposes a transaction that makes data grow. Fails
+    /// for a leader that proposes what it should reject.
     void checkFullDiskPolicy(Txn txn) {
         long then = simulation.schedule.nowNanos() - SPACE_KNOWN_NANOS;
         boolean grows = txn instanceof Txn.Create;
@@ -54,7 +54,7 @@ final class ProposalInvariants {
         }
         List<QuorumConfig> inForce = simulation.invariants.activeConfigurations();
         if (inForce.size() > 1 || !process.configuration().equals(inForce.getFirst())) {
-            // The last condition: a leader that was replaced without knowing it commits nothing.
+            // The second condition covers a leader that was replaced unawares. It commits nothing.
             return;
         }
         Set<Integer> roomy = new HashSet<>(inForce.getFirst().voters());
@@ -66,9 +66,9 @@ final class ProposalInvariants {
                 txn);
     }
 
-    /// Checks that the disks that are left can commit a proposed configuration, unless one was lost
-    /// so recently that the leader cannot know. Otherwise the leader itself would cause a
-    /// [StuckMembershipChange]. Fails for a leader that does not ask whether the next members are
+    /// Checks that the remaining disks can commit a proposed configuration, unless one was lost so
+    /// recently that the leader cannot know. Otherwise the leader itself would cause a
+    /// [StuckMembershipChange]. Fails for a leader that does not check whether the new members are
     /// connected.
     void checkConfiguration(QuorumConfig next) {
         long then = simulation.schedule.nowNanos() - LOSS_KNOWN_NANOS;

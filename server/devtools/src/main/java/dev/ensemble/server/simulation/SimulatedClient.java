@@ -23,10 +23,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// A client with one session at a time. It checks every answer against what it was told before.
+/// A client with one session at a time. It checks every reply against the earlier ones.
 ///
 /// Only this client writes to its paths. So it knows for each path which values are possible: the
-/// last acknowledged one, and those of later writes without an answer.
+/// last acknowledged one, and those of later writes without a reply.
 final class SimulatedClient implements ClientCallbacks {
     static final int SHORTEST_TIMEOUT_MILLIS = 2000;
     private static final int[] TIMEOUTS_MILLIS = {SHORTEST_TIMEOUT_MILLIS, 4000, 10_000};
@@ -72,13 +72,13 @@ final class SimulatedClient implements ClientCallbacks {
     private boolean isPatient;
     private long touchedNanos;
 
-    /// When this client last got anything from its member.
+    /// When this client last received anything from its member.
     private long heardNanos;
 
     /// The member has confirmed the close of the local session.
     private boolean localCloseAnswered;
 
-    /// The process that made the current local session; null: none was made.
+    /// The process that created the current local session; null if there is none.
     private @Nullable SimulatedProcess localSessionProcess;
 
     private long number;
@@ -92,14 +92,15 @@ final class SimulatedClient implements ClientCallbacks {
     private boolean stopped;
     private boolean hasLeft;
 
-    /// The client has sent closeSession and has no answer.
+    /// The client has sent closeSession and has no reply.
     private boolean mayHaveClosedSession;
 
     /// The session was global and live when this client last connected.
     private boolean wasLiveAtConnect;
 
-    /// The client has asked for an ephemeral in this session, so the local session may have become
-    /// a global one. A member that installs a snapshot meanwhile cannot know, and ends the session.
+    /// The client has requested an ephemeral in this session, so the local session may have become
+    /// a global one. A member that installs a snapshot meanwhile cannot know, and closes the
+    /// session.
     private boolean mayBeUpgraded;
 
     /// By number of each pending sync: the highest zxid that any member had applied when it was
@@ -121,17 +122,16 @@ final class SimulatedClient implements ClientCallbacks {
         touch();
     }
 
-    /// Sends no more requests.
     void stopRequests() {
         stopped = true;
     }
 
-    /// From now on, the client does not leave a member at random while that has no leader.
+    /// Stops the client from randomly leaving a member that has no leader.
     void becomePatient() {
         isPatient = true;
     }
 
-    /// Ends like a killed process: the session is left to expire.
+    /// Stops like a killed process: the session is left to expire.
     void leave() {
         hasLeft = true;
         disconnect();
@@ -146,7 +146,7 @@ final class SimulatedClient implements ClientCallbacks {
         return process;
     }
 
-    /// Returns when the present connection got its session.
+    /// Returns when the current connection got its session.
     long attachedAtNanos() {
         return attachedAtNanos;
     }
@@ -169,7 +169,7 @@ final class SimulatedClient implements ClientCallbacks {
                 && (closesAtOnce || pending.isEmpty() || pending.getLast().kind != Kind.CLOSE);
     }
 
-    /// Returns whether this client has sent closeSession on its present connection.
+    /// Returns whether this client has sent closeSession on its current connection.
     @Override
     public boolean isClosingSession() {
         return pending.stream().anyMatch(request -> request.kind == Kind.CLOSE);
@@ -200,8 +200,8 @@ final class SimulatedClient implements ClientCallbacks {
                 1 + simulation.random.around(simulation.plan.thinkNanos()), this::step);
     }
 
-    /// Returns whether this client takes its session for alive, as ZooKeeper's `ClientCnxn` does:
-    /// it has a connection, and has heard something within two thirds of the time-out.
+    /// Returns whether this client considers its session alive, as ZooKeeper's `ClientCnxn` does:
+    /// it has a connection, and has received something within two thirds of the timeout.
     private boolean believesInSession() {
         return attached && elapsedNanos(heardNanos) < timeoutMillis * Schedule.MILLIS * 2 / 3;
     }
@@ -256,7 +256,7 @@ final class SimulatedClient implements ClientCallbacks {
                 || candidate.isPaused()) {
             return;
         }
-        // A member with an older tree than this client has seen refuses the connection.
+        // A member with an older tree than this client has seen rejects the connection.
         if (candidate.tree().zxid() < lastSeenZxid
                 && simulation.mutation != Mutation.LETS_ANYBODY_IN) {
             return;
@@ -284,7 +284,7 @@ final class SimulatedClient implements ClientCallbacks {
         }
     }
 
-    /// Forgets the connection. Pending requests may still take effect, or never.
+    /// Forgets the connection. Pending requests may or may not take effect.
     private void forgetConnection() {
         process = null;
         attached = false;
@@ -426,7 +426,7 @@ final class SimulatedClient implements ClientCallbacks {
         }
     }
 
-    /// Ends the local session once all earlier requests have their answers.
+    /// Closes the local session once all earlier requests have their replies.
     private void finishLocalClose() {
         SimulatedProcess at = process;
         if (at != null && localCloseAnswered && pending.size() == 1) {
@@ -444,8 +444,7 @@ final class SimulatedClient implements ClientCallbacks {
         lastSeenZxid = zxid;
     }
 
-    /// Checks that a closed session did not expire while its member heard from the client all the
-    /// time.
+    /// Checks that a closed session did not expire while its member kept hearing from the client.
     void onSessionClosed(SimulatedProcess closer, long closed, AppliedTxn applied) {
         Session own = session;
         SimulatedProcess at = process;
@@ -628,7 +627,7 @@ final class SimulatedClient implements ClientCallbacks {
     }
 
     /// Checks a linearizable read: it shows every change that any client knew of before the read
-    /// began. What it shows, later linearizable reads must show too.
+    /// began. Later linearizable reads must show whatever it shows.
     private void checkLinearizableRead(SimulatedProcess from, PendingRequest request, long floor) {
         String path = Objects.requireNonNull(request.path);
         Tree tree = from.tree();
@@ -674,7 +673,7 @@ final class SimulatedClient implements ClientCallbacks {
         values.check(id, tree);
     }
 
-    // Answers.
+    // Replies.
 
     @Override
     public void onSynced(SimulatedProcess from, long answered) {
@@ -727,8 +726,8 @@ final class SimulatedClient implements ClientCallbacks {
         finishLocalClose();
     }
 
-    /// Removes the answered request from the pending ones. Writes are answered in order. A sync may
-    /// be answered before an earlier write; the real connection then delays the answer.
+    /// Removes the completed request from the pending ones. Writes complete in order. A sync may
+    /// complete before an earlier write; the real connection then delays its reply.
     private PendingRequest takePending(long answered) {
         for (var each = pending.iterator(); each.hasNext(); ) {
             PendingRequest request = each.next();

@@ -25,7 +25,6 @@ final class SimulatedConnections {
     private boolean leasesNeeded;
     private long confirmedReportNanos;
 
-    /// One connection.
     private static final class Connection {
         private final ClientCallbacks client;
         private final long openedNanos;
@@ -64,7 +63,7 @@ final class SimulatedConnections {
         }
     }
 
-    /// Tells a client something, if it is still connected, as soon as the lease of its session
+    /// Sends a message to a client, if it is still connected, as soon as the lease of its session
     /// allows it.
     void tell(long connection, Consumer<ClientCallbacks> message) {
         Connection to = connections.get(connection);
@@ -88,7 +87,7 @@ final class SimulatedConnections {
         }
     }
 
-    /// Returns whether the client of this connection would get an answer now.
+    /// Returns whether the client of this connection would get a reply now.
     boolean answersAtOnce(long connection) {
         Connection to = connections.get(connection);
         return to != null && to.unsent.isEmpty() && maySend(to);
@@ -104,7 +103,7 @@ final class SimulatedConnections {
                 || lease.allowsOutput(process.nowNanos(), process.isTouched(to.session));
     }
 
-    /// Ends a connection whose session the member refuses.
+    /// Closes a connection whose session the member rejects.
     void refuse(long connection) {
         Connection refused = connections.remove(connection);
         if (refused != null) {
@@ -112,8 +111,8 @@ final class SimulatedConnections {
         }
     }
 
-    /// Gives a session to a connection, and closes the one that had it. Closes this one, too, if
-    /// the session may have expired since the client asked for it.
+    /// Attaches a session to a connection, and closes the session's previous connection. Closes
+    /// this one too if the session may have expired since the client requested it.
     void attach(long connection, Session session, Consumer<ClientCallbacks> message) {
         closeOthers(session.id(), connection);
         Connection to = connections.get(connection);
@@ -130,7 +129,8 @@ final class SimulatedConnections {
         }
     }
 
-    /// Answers the client of a transaction, and closes connections whose session it ends or moves.
+    /// Replies to the client of a transaction, and closes connections whose session it closes or
+    /// moves.
     void onPublished(Output.Published published) {
         AppliedTxn applied = published.applied();
         long connection = published.connection();
@@ -161,8 +161,8 @@ final class SimulatedConnections {
                 client -> client.onReply(process, published.number(), published.applied()));
     }
 
-    /// Closes the connections of a session, but not one whose client has sent closeSession: that
-    /// one gets an answer first.
+    /// Closes the connections of a session, except one whose client has sent closeSession: that one
+    /// gets a reply first.
     private void closeUnlessClosingSession(long session) {
         for (var each : List.copyOf(connections.entrySet())) {
             Connection connection = each.getValue();
@@ -183,7 +183,7 @@ final class SimulatedConnections {
     void close(long connection) {
         Connection closed = connections.remove(connection);
         if (closed != null) {
-            // The end of the connection follows its last output at once.
+            // The connection closes right after its last output.
             closed.unsent.forEach(message -> message.accept(closed.client));
             closed.client.onClosed(process);
             simulation.schedule.after(0, () -> process.submit(new Input.Disconnected(connection)));
@@ -214,7 +214,7 @@ final class SimulatedConnections {
         leasesNeeded = needed;
     }
 
-    /// The leader certainly has all reports up to that of this time.
+    /// The leader is known to have all reports up to the one sent at this time.
     void confirmReports(long reportedNanos) {
         confirmedReportNanos = reportedNanos;
         flushAll();

@@ -27,15 +27,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/// One member's disk: durable content, and operations that are not done yet.
+/// One member's disk: durable content and pending operations.
 ///
-/// Operations are done in order, in batches. A crash keeps some prefix of the current batch, which
+/// Operations complete in order, in batches. A crash keeps some prefix of the current batch, which
 /// is what recovery leaves of a torn tail, and loses the rest.
 final class SimulatedDisk {
     /// @param committed the commit zxid in the header of the entry's batch
     record Entry(long zxid, Payload payload, long committed) {}
 
-    /// The stored tree and its zxid.
+    /// The checkpoint: the stored tree and its zxid.
     record State(long zxid, Tree tree) {}
 
     /// A time after the end of every run.
@@ -112,13 +112,13 @@ final class SimulatedDisk {
     private long meanNanos;
     private long hungUntilNanos;
 
-    /// When the latest sync ends that takes so long that members may take the disk for hung.
+    /// End time of the latest sync that is slow enough for members to consider the disk hung.
     private long longSyncEndNanos = -NEVER;
 
     private long fullSinceNanos = NEVER;
     private long previousAcceptedEpoch;
 
-    /// The last operation that the present process knows to be durable.
+    /// The last operation that the current process knows to be durable.
     private long confirmedUpTo;
 
     SimulatedDisk(
@@ -144,7 +144,7 @@ final class SimulatedDisk {
         meanNanos = mean;
     }
 
-    /// Lets no sync that begins from now on end before this time.
+    /// Prevents syncs that begin from now on from completing before this time.
     void hangUntil(long nanos) {
         hungUntilNanos = nanos;
     }
@@ -164,7 +164,7 @@ final class SimulatedDisk {
         return fullSinceNanos != NEVER;
     }
 
-    /// Returns since when the disk is full; [#NEVER] if it has space.
+    /// Returns when the disk became full; [#NEVER] if it has space.
     long fullSinceNanos() {
         return fullSinceNanos;
     }
@@ -337,7 +337,7 @@ final class SimulatedDisk {
         }
     }
 
-    /// A snapshot has arrived. It replaces the present data only when it is installed.
+    /// A snapshot has arrived. It replaces the current data only when it is installed.
     void fetched(long zxid, Tree tree) {
         fetched = new State(zxid, tree);
     }
@@ -367,7 +367,7 @@ final class SimulatedDisk {
 
     // Crashes and lost disks.
 
-    /// The process has ended.
+    /// The process has exited.
     ///
     /// @param power whether the machine lost power, so that unsynced writes may be lost
     void crash(boolean power) {
@@ -415,9 +415,9 @@ final class SimulatedDisk {
         expectedLog.addAll(log);
     }
 
-    // Damaged files, see [StorageFaults].
+    // Corrupt files, see [StorageFaults].
 
-    /// Takes over what a start has found in the damaged files of this disk.
+    /// Applies what startup recovery found in the corrupt files of this disk.
     void onDamaged(DamagedLog.Recovered found, boolean losesCheckpoint, SuspectLog suspect) {
         if (losesCheckpoint) {
             state = new State(Zxid.NONE, Tree.initial());
@@ -511,8 +511,8 @@ final class SimulatedDisk {
         return there.isEmpty() ? state.zxid : invariants.previousOf(there.getFirst().zxid);
     }
 
-    /// Does quorum-loss recovery from this disk, as `store.QuorumLossRecovery` does: appends this
-    /// configuration as the first transaction of a new epoch.
+    /// Performs quorum-loss recovery from this disk, as `store.QuorumLossRecovery` does: appends
+    /// this configuration as the first transaction of a new epoch.
     void recoverFromQuorumLoss(Payload last) {
         long epoch = Zxid.epochAfterDataLoss(acceptedEpoch);
         long zxid = Zxid.of(epoch, 1);
@@ -539,7 +539,7 @@ final class SimulatedDisk {
         rolledBack = false;
     }
 
-    /// Copies the present content for [#rollBack].
+    /// Copies the current content for [#rollBack].
     void copy() {
         if (!rolledBack && damage == null) {
             olderCopy =
@@ -556,8 +556,8 @@ final class SimulatedDisk {
 
     /// Returns whether there is a copy that this disk may be rolled back to.
     ///
-    /// Not one with a configuration in which this member is a quorum alone. It would ask no peer
-    /// then and never learn that its disk is old.
+    /// A copy in whose configuration this member alone is a quorum does not count: the member would
+    /// ask no peer and never learn that its disk is old.
     boolean hasUsableCopy() {
         DiskCopy copy = olderCopy;
         return copy != null
@@ -584,8 +584,8 @@ final class SimulatedDisk {
         return rolledBack;
     }
 
-    /// Returns whether this disk remembers a later start of the other disk than the next one on the
-    /// other's copy. Then this member detects it if that copy comes back.
+    /// Returns whether this disk remembers a later start of the other disk than the next start of
+    /// the other's copy. If so, this member detects a rollback to that copy.
     boolean detectsRollbackOf(SimulatedDisk other) {
         StartId latest = startCounters.latest().get(other.identity.incarnation());
         long next = Objects.requireNonNull(other.olderCopy).identity.starts() + 1;
@@ -642,7 +642,7 @@ final class SimulatedDisk {
         return Math.min(known, durableEnd());
     }
 
-    /// Returns the log entries after the stored tree.
+    /// Returns the log entries after the checkpoint.
     List<Entry> entriesAfterState() {
         return log.subList(firstAfter(log, state.zxid), log.size());
     }
@@ -662,7 +662,7 @@ final class SimulatedDisk {
                 .toList();
     }
 
-    /// Returns all log entries that were not removed, also those before the stored tree.
+    /// Returns all log entries that were not removed, including those before the checkpoint.
     List<Entry> retained() {
         return log.subList(firstAfter(log, removedUpTo), log.size());
     }
@@ -716,8 +716,7 @@ final class SimulatedDisk {
         return currentEpoch;
     }
 
-    /// Returns the last durable zxid: the end of the log, or the stored tree if no entry follows
-    /// it.
+    /// Returns the last durable zxid: the end of the log, or the checkpoint if no entry follows it.
     long durableEnd() {
         return log.isEmpty() ? state.zxid : Math.max(state.zxid, log.getLast().zxid);
     }

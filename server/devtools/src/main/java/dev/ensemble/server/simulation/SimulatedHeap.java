@@ -26,10 +26,11 @@ final class SimulatedHeap {
     /// What each member has reported to this process; 0 for no limit.
     private final Map<Integer, Long> capacities = new HashMap<>();
 
-    /// By zxid of each proposal of this process: the limit that it had to know then.
+    /// By zxid of each proposal of this process: the limit that it must have known at the time.
     private final Map<Long, Long> limitsByZxid = new HashMap<>();
 
-    /// The largest tree on which this process has proposed. The reserve counts from no more.
+    /// Size of the largest tree on which this process has proposed. The reserve extends from at
+    /// most this size.
     private long largestBytes;
 
     SimulatedHeap(Simulation simulation, int myid, long capacityBytes) {
@@ -52,7 +53,7 @@ final class SimulatedHeap {
         return isSmall() ? new Hello.Capacity(capacityBytes, 8000) : Hello.Capacity.UNKNOWN;
     }
 
-    /// Notes the capacity in a hello, and returns the input as the member gets it.
+    /// Records the capacity in a hello, and returns the input as the member receives it.
     Input onInput(Input input) {
         if (input instanceof Input.PeerEvent(Event.LinkUp(int from, Hello hello))) {
             capacities.put(from, hello.capacity().treeBytes());

@@ -41,7 +41,7 @@ final class SimulatedHost {
         turnNanos = nanos;
     }
 
-    /// Returns the error of this host's wall clock, in ms.
+    /// Returns the skew of this host's wall clock, in ms.
     long wallSkewMillis() {
         return wallSkewMillis;
     }

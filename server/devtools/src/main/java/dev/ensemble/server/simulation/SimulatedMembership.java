@@ -13,9 +13,9 @@ import java.util.TreeMap;
 
 /// The declared members of a simulated ensemble, their quorum rules and their releases. Most seeds
 /// have voters only, and majorities decide; some have an observer, some have groups and weights,
-/// and in some a part of the members begins with the previous release.
+/// and in some a subset of the members starts with the previous release.
 ///
-/// Has its own random source, so that changes here leave the other choices of a seed as they were.
+/// Has its own random source, so that changes here do not affect the other choices of a seed.
 final class SimulatedMembership {
     private static final List<Integer> WEIGHTS = List.of(0, 1, 1, 1, 2, 3);
 

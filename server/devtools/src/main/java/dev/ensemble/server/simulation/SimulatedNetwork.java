@@ -16,7 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The links between members: one for each pair, in order in both directions. Links break and are
+/// The links between members: one for each pair, FIFO in both directions. Links break and are
 /// dialed again.
 ///
 /// As with TCP, a blocked direction loses nothing by itself: frames wait, and arrive late if the
@@ -28,8 +28,8 @@ final class SimulatedNetwork {
 
         record MessageFrame(long epoch, Message message) implements Frame {}
 
-        /// A heartbeat that the link sends itself (see `net.LinkConnection`). For both components 0
-        /// means: not told.
+        /// A heartbeat that the link sends itself (see `net.LinkConnection`). For both numbers, 0
+        /// means not reported.
         record HeartbeatFrame(long turns, long intervalNanos, IdleOffer offer) implements Frame {}
     }
 
@@ -44,7 +44,7 @@ final class SimulatedNetwork {
         /// Frames to this end that wait, since the direction is blocked.
         final ArrayDeque<Frame> blockedFrames = new ArrayDeque<>();
 
-        /// Frames to this end that wait at their sender, since the link is narrow.
+        /// Frames to this end that wait at their sender, since the link has low bandwidth.
         final ArrayDeque<Frame> backlog = new ArrayDeque<>();
 
         long lastArrivalNanos;
@@ -85,8 +85,8 @@ final class SimulatedNetwork {
         final int high;
         @Nullable Link link;
 
-        /// The end that each member believes to be up. Differs from [#link] until the news of a
-        /// break arrives.
+        /// The end that each member believes to be up. Differs from [#link] until the member learns
+        /// of a break.
         final @Nullable End[] believedEnds = new End[2];
 
         boolean dialing;
@@ -163,7 +163,7 @@ final class SimulatedNetwork {
         reconnectNanos = meanNanos;
     }
 
-    /// Lets some votes of elections arrive with other content.
+    /// Makes some election votes arrive with altered content.
     ///
     /// @param probability for each vote
     void misleadVotes(double probability) {
@@ -218,10 +218,10 @@ final class SimulatedNetwork {
         }
     }
 
-    /// Tells `other` if `by` has seen a later start of its disk: the disk was rolled back to an
-    /// older copy.
+    /// Notifies `other` if `by` has seen a later start of its disk, which means that the disk was
+    /// rolled back to an older copy.
     ///
-    /// @return whether that is so; the link is refused then
+    /// @return whether that is so, in which case the link is rejected
     private boolean refuses(SimulatedProcess by, SimulatedProcess other) {
         long later = by.laterStartSeenOf(other);
         if (later != 0) {
@@ -349,7 +349,7 @@ final class SimulatedNetwork {
     }
 
     /// Changes some votes, so that they propose another leader with a longer log than it has.
-    /// Whatever leader a quorum elects then, discovery must refuse it unless its history is the
+    /// Whichever leader a quorum then elects, discovery must reject it unless its history is the
     /// newest.
     private Message withMisleadingVote(Message message) {
         if (misleadingVoteProbability == 0
@@ -473,9 +473,9 @@ final class SimulatedNetwork {
         }
     }
 
-    // Breaking.
+    // Broken links.
 
-    /// Breaks a link. Both ends hear of it, each at its own time.
+    /// Breaks a link. Both ends are notified, at different times.
     void cut(int a, int b) {
         Link link = pair(a, b).link;
         if (link != null && link.isWhole()) {
@@ -502,7 +502,8 @@ final class SimulatedNetwork {
         }
     }
 
-    /// Tells the member on this side that its link is down, if it still believes in this one.
+    /// Notifies the member on this side that its link is down, if it still believes that this one
+    /// is up.
     private static void forget(Pair pair, int side, End end) {
         if (pair.believedEnds[side] == end) {
             pair.believedEnds[side] = null;
@@ -512,9 +513,9 @@ final class SimulatedNetwork {
         }
     }
 
-    /// Replaces an older link that this end still believes in, and tells the other end of the older
-    /// one. If both sides dialed at once and disagree on which link stays, both close and dial
-    /// again.
+    /// Replaces an older link that this end still believes to be up, and notifies the other end of
+    /// the older one. If both sides dialed at once and disagree on which link stays, both close and
+    /// dial again.
     private void replace(Pair pair, int side) {
         End older = pair.believedEnds[side];
         if (older != null) {
@@ -526,7 +527,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /// A member closes its end of a link. The other end hears of it, unless that direction is
+    /// A member closes its end of a link. The other end is notified, unless that direction is
     /// blocked.
     void disconnect(SimulatedProcess from, int to) {
         Pair pair = pair(from.myid(), to);
@@ -551,7 +552,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /// A process has ended.
+    /// A process has exited.
     ///
     /// @param silently whether its peers get no close, as after a power loss
     void onProcessEnd(SimulatedProcess process, boolean silently) {

@@ -39,8 +39,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// One process of a member, from its start to its end: the real [Member], and around it a small
-/// version of what `node` and `net` do.
+/// One process of a member, from start to exit: the real [Member], and around it a small version of
+/// what `node` and `net` do.
 final class SimulatedProcess {
     private static final long TICK_NANOS = 40 * Schedule.MILLIS;
 
@@ -104,7 +104,7 @@ final class SimulatedProcess {
     private final EarlyCommitChecks earlyCommits;
     private final SimulatedHeap heap;
 
-    /// The fetched snapshot, if the member has not got its tree; null otherwise.
+    /// The fetched snapshot, if the member has not received its tree; null otherwise.
     private @Nullable Tree onlyOnDisk;
 
     private final Set<Long> touchedSessions = new HashSet<>();
@@ -202,7 +202,7 @@ final class SimulatedProcess {
     }
 
     /// Returns the highest start that this member has seen of the other's disk, if it is later than
-    /// the present one: that disk was rolled back to an older copy. 0 otherwise (see `net.Links`).
+    /// the current one: that disk was rolled back to an older copy. 0 otherwise (see `net.Links`).
     long laterStartSeenOf(SimulatedProcess other) {
         StartId later = startCounters.laterStart(other.hello().incarnation(), other.start());
         return later == null || simulation.mutation == Mutation.STARTS_FORGOTTEN
@@ -425,8 +425,8 @@ final class SimulatedProcess {
 
     /// A heartbeat from a member has arrived.
     ///
-    /// @param otherTurns turns that the sender has done so far; 0: not told
-    /// @param intervalNanos heartbeat interval that the sender promises; 0: not told
+    /// @param otherTurns turns that the sender has completed; 0: not reported
+    /// @param intervalNanos heartbeat interval that the sender promises; 0: not reported
     void onFrame(int from, long otherTurns, long intervalNanos, IdleOffer offer) {
         runOrDefer(() -> {
             heartbeats.progressReported(from, otherTurns, intervalNanos, nowNanos());
@@ -465,8 +465,8 @@ final class SimulatedProcess {
         submit(new Input.PeerEvent(event));
     }
 
-    /// Returns a message as this release reads it. The previous one knows nothing of damaged logs,
-    /// or of who reaches whom.
+    /// Returns a message as this release decodes it. The previous release knows nothing of damaged
+    /// logs or reachability reports.
     private Event.Received asDecoded(Event.Received received) {
         if (releaseLevel == Hello.PROTOCOL) {
             return received;
@@ -498,7 +498,7 @@ final class SimulatedProcess {
             return;
         }
         if (stepping) {
-            // A client has answered within this step. Its input follows after the step, as it would
+            // A client has reacted within this step. Its input follows after the step, as it would
             // between threads.
             simulation.schedule.after(0, () -> submit(input));
         } else if (paused || turning) {
@@ -719,7 +719,7 @@ final class SimulatedProcess {
                             transfer
                                     ? Coverage.Situation.HAND_OVERS_REFUSED
                                     : Coverage.Situation.MEMBERSHIP_REFUSED);
-            // A leader that is to be removed hands over first, which may fail as well.
+            // A leader that is to be removed first transfers leadership, which may fail as well.
             case AdminAnswer.HandOverFailed _ ->
                     simulation.coverage.count(
                             transfer
@@ -819,8 +819,8 @@ final class SimulatedProcess {
         }
     }
 
-    /// Transfers a snapshot on a connection of its own. The member hears of its end even after it
-    /// cancelled the transfer, since the news may already be on its way.
+    /// Transfers a snapshot on a separate connection. The member is notified of its completion even
+    /// after it canceled the transfer, since the event may already be queued.
     private void fetch(long number, int from, long zxid) {
         SimulatedProcess leader = simulation.host(from).process();
         simulation.schedule.after(
@@ -850,7 +850,7 @@ final class SimulatedProcess {
                 });
     }
 
-    /// The tree may arrive before or after the member hears that the installation is on disk.
+    /// The tree may arrive before or after the member learns that the installation is on disk.
     private void loadAfterInstallation() {
         Tree snapshot = onlyOnDisk;
         onlyOnDisk = null;
@@ -914,7 +914,7 @@ final class SimulatedProcess {
     }
 
     private void replaceTree(Tree next) {
-        connections.closeAll(); // First: replies that still wait belong to the old tree.
+        connections.closeAll(); // First, since queued replies belong to the old tree.
         historyPosition = simulation.invariants.onTreeLoaded(myid(), next);
         tree = next;
         committedTrees.clear();
@@ -931,8 +931,8 @@ final class SimulatedProcess {
         }
     }
 
-    /// Starts or ends read-only service. Either way all connections close, and requests that wait
-    /// to be read are dropped.
+    /// Enters or leaves read-only mode. Either way all connections close, and requests that wait to
+    /// be read are dropped.
     private void setReadOnly(boolean next) {
         Violation.unless(
                 simulation.options.readOnlyMode() && !serving,
@@ -983,7 +983,8 @@ final class SimulatedProcess {
         connections.disconnect(connection);
     }
 
-    /// Takes a client's request. Members read requests only while they serve; others wait.
+    /// Accepts a client's request. Members read requests only while they serve; otherwise the
+    /// request waits.
     void request(Input request) {
         if (serving || readOnly) {
             submit(request);
@@ -1001,12 +1002,12 @@ final class SimulatedProcess {
         return touchedSessions.contains(session);
     }
 
-    /// Returns whether the client of this connection would get an answer now.
+    /// Returns whether the client of this connection would get a reply now.
     boolean answersAtOnce(long connection) {
         return connections.answersAtOnce(connection);
     }
 
-    /// A client sends a ping. The answer may come now, later or never.
+    /// A client sends a ping. The reply may come now, later or never.
     void ping(long connection, long session) {
         touch(session);
         connections.ping(connection);
@@ -1016,7 +1017,7 @@ final class SimulatedProcess {
     private void reportTouched() {
         reportMissed = paused;
         if (dead || paused) {
-            return; // [#resume] continues.
+            return; // [#resume] restarts the timer.
         }
         connections.checkLeases();
         if (!touchedSessions.isEmpty()) {

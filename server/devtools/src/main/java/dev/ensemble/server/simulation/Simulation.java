@@ -49,7 +49,7 @@ public final class Simulation {
     /// Interval at which [#await] checks its condition.
     private static final long STEP_NANOS = 10 * MILLIS;
 
-    /// Start of the wall clock. No behaviour depends on it.
+    /// Start of the wall clock. No behavior depends on it.
     private static final long WALL_MILLIS = 1_800_000_000_000L;
 
     private static final String BOOTSTRAP_RECORD = "simulated";
@@ -64,7 +64,7 @@ public final class Simulation {
     /// Share of seeds in which slow hosts are the only faults.
     private static final double SLOW_HOSTS_PROBABILITY = 0.15;
 
-    /// Payloads are passed on as objects and not encoded, so that the invariants can tell two equal
+    /// Payloads are passed by reference and not encoded, so that the invariants can tell two equal
     /// transactions apart.
     private static final Payload.Codec AS_OBJECTS =
             new Payload.Codec() {
@@ -104,13 +104,13 @@ public final class Simulation {
     /// By zxid of a close of a session: when a leader proposed it.
     private final Map<Long, Long> sessionEndNanos = new HashMap<>();
 
-    /// Random choices about linearizable reads. A random source of its own, so that the other
-    /// choices of a seed stay as they were.
+    /// Random choices about linearizable reads. A separate source, so that they do not affect the
+    /// other choices of a seed.
     final SeededRandom readerRandom;
 
     private final boolean readsLinearizably;
 
-    /// Random choices about the lock; a source of its own for the same reason.
+    /// Random choices about the lock; a separate source for the same reason.
     final SeededRandom lockRandom;
 
     private final double lockProbability;
@@ -118,8 +118,8 @@ public final class Simulation {
     /// Session that took the lock last.
     private long lockSession;
 
-    /// Random choices about injected errors and malformed requests; a source of its own for the
-    /// same reason.
+    /// Random choices about injected errors and malformed requests; a separate source for the same
+    /// reason.
     final SeededRandom errorRandom;
 
     private final boolean injectsErrors;
@@ -279,7 +279,7 @@ public final class Simulation {
         return hosts.stream().map(SimulatedHost::process).filter(Objects::nonNull).toList();
     }
 
-    /// Returns the longest timeout that any member's failure detection has at present.
+    /// Returns the longest current timeout of any member's failure detection.
     long longestTimeoutNanos() {
         return longestTimeoutNanos(processes());
     }
@@ -415,7 +415,7 @@ public final class Simulation {
         return AS_OBJECTS.encode(new TxnHeader(0, 0, 0, 0, WALL_MILLIS), txn);
     }
 
-    /// Ends the process of a host. The caller tells the network, which tells its peers.
+    /// Stops the process of a host. The caller notifies the network, which notifies its peers.
     void stop(SimulatedHost host, SimulatedProcess process, boolean power) {
         host.setProcess(null);
         process.die();
@@ -480,12 +480,12 @@ public final class Simulation {
         return injectsErrors && errorRandom.happens(0.05);
     }
 
-    /// Returns the probability that a request of a client is about the lock.
+    /// Returns the probability that a client's request concerns the lock.
     double lockProbability() {
         return lockProbability;
     }
 
-    /// A client has got the reply that the lock is its own.
+    /// A client has received the reply that it owns the lock.
     void onLockTaken(int taker, long session) {
         for (int id = 1; id <= clients.size(); id++) {
             Violation.unless(
@@ -515,8 +515,8 @@ public final class Simulation {
         return "/c" + (1 + readerRandom.below(plan.clients())) + "-" + readerRandom.below(6);
     }
 
-    /// A member appends the close of a session to its log. The first one is the leader that decided
-    /// it.
+    /// A member appends the close of a session to its log. The first to do so is the leader that
+    /// decided it.
     void onSessionEnding(long zxid) {
         sessionEndNanos.putIfAbsent(zxid, schedule.nowNanos());
     }
@@ -535,7 +535,7 @@ public final class Simulation {
     // Healing.
 
     /// Stops the faults, and checks that the ensemble becomes healthy: members serve, every client
-    /// gets answers, and all trees are equal.
+    /// gets replies, and all trees are equal.
     private void heal() {
         trace.add(0, "heal", "no more faults");
         faults.stop();
@@ -545,7 +545,7 @@ public final class Simulation {
         }
         if (!isHealthy() && storageFaults.isUndecidable()) {
             coverage.count(Coverage.Situation.ENSEMBLES_STOPPED_BY_DAMAGE);
-            return; // A person must decide. Nothing was overwritten, or an invariant had failed.
+            return; // Needs an administrator. The invariants show that nothing was overwritten.
         } else if (!isHealthy() && stuckChange.isStuck()) {
             stuckChange.recover();
         }
@@ -570,9 +570,9 @@ public final class Simulation {
         }
     }
 
-    /// Waits until the ensemble is healthy and every client has a new answer.
+    /// Waits until the ensemble is healthy and every client has a new reply.
     ///
-    /// @return the deadline for that, which also covers what follows
+    /// @return the deadline for that, which also covers the following steps
     private long awaitProgress() {
         long deadline = schedule.nowNanos() + HEAL_NANOS;
         long[] before = clients.stream().mapToLong(SimulatedClient::acknowledged).toArray();
@@ -599,7 +599,7 @@ public final class Simulation {
     }
 
     /// Returns whether there is one leader, all members serve, the declared configuration is in
-    /// force, and all voters vote with their present disks.
+    /// force, and all voters vote with their current disks.
     private boolean isHealthy() {
         int leaders = 0;
         for (SimulatedHost host : hosts) {

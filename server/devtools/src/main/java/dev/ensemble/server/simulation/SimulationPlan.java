@@ -12,8 +12,8 @@ import java.util.Set;
 /// The parameters of a run, all chosen by its seed: members, speed of network and disks, kinds and
 /// frequency of faults.
 ///
-/// Each run leaves out some faults and exaggerates others, since some bugs show only while a
-/// certain fault is absent.
+/// Each run omits some faults and exaggerates others, since some bugs show only while a certain
+/// fault is absent.
 ///
 /// @param latencyNanos mean latency of the network
 /// @param diskNanos mean duration of a disk write
@@ -21,13 +21,13 @@ import java.util.Set;
 /// @param faultNanos mean time between faults
 /// @param weights relative frequency of each fault
 /// @param criticalPointCrashProbability probability of a crash at a critical point: when a message
-///   of discovery or synchronisation is sent, or right after a batch is on disk
+///     of discovery or synchronization is sent, or right after a batch is on disk
 /// @param thinkNanos mean time between two requests of one client
-/// @param flushNanos mean time between two flushes of a member's state
+/// @param flushNanos mean time between two checkpoints of a member
 /// @param keepEntries log entries that members keep in memory for DIFF
 /// @param faultsDuringBootstrap whether faults begin before the ensemble has formed
-/// @param misleadingVoteProbability probability that a vote arrives with other content; safety must
-///   not depend on the outcome of an election
+/// @param misleadingVoteProbability probability that a vote arrives with altered content; safety
+///     must not depend on the outcome of an election
 record SimulationPlan(
         int members,
         int clients,

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /// Corrupts, loses and rolls back blocks and files of stopped members, and checks safety rule 22.
 ///
-/// Each incident is played on real log files, see [DamagedLog]. It is left out only where the rule
+/// Each incident is applied to real log files, see [DamagedLog]. It is skipped only where the rule
 /// promises nothing: if a power loss has left the end marker outdated, and the damage then leaves
 /// no trace or hits the last good copy.
 final class StorageFaults {
@@ -76,7 +76,7 @@ final class StorageFaults {
         }
     }
 
-    /// Damages the files of a stopped host.
+    /// Corrupts the files of a stopped host.
     void damage(SimulatedHost host) {
         for (int i = 0; i < ATTEMPTS && mayDamage(host); i++) {
             if (tryToDamage(host)) {
@@ -137,7 +137,8 @@ final class StorageFaults {
                 .toList();
     }
 
-    /// Damaged files and what a start makes of them, before the simulated disk is changed.
+    /// Corrupt files and the result of their startup recovery, before the simulated disk is
+    /// changed.
     private final class Incident {
         private final SimulatedDisk disk;
         private final DamagedLog files;
@@ -163,12 +164,12 @@ final class StorageFaults {
                     || (found.damage() != null && found.damage().provenZxid() >= disk.durableEnd());
         }
 
-        /// Returns whether the member knows that it may have had all that it has lost.
+        /// Returns whether the member knows that it may have held every entry that it has lost.
         boolean isNoticed() {
             return isProvenInFull() || (found.damage() != null && found.damage().isOpenEnded());
         }
 
-        /// Returns whether other voters have a good copy of all that this incident destroys.
+        /// Returns whether other voters have a good copy of everything that this incident destroys.
         boolean hasCopies(SimulatedHost host) {
             if (losesCheckpoint
                     && found.end() < disk.logBase()
@@ -219,8 +220,8 @@ final class StorageFaults {
                 .anyMatch(disk -> disk.holds(zxid) || (!withAllBefore && disk.keepsSuspect(zxid)));
     }
 
-    /// Returns whether the members are right to elect nobody: the intact voters are no quorum, and
-    /// a log is known to have had an entry of which no good copy is left.
+    /// Returns whether the members are right to elect nobody: the intact voters are not a quorum,
+    /// and a log is known to have had an entry of which no good copy is left.
     boolean isUndecidable() {
         var intactVoters = new TreeSet<Integer>();
         boolean isEntryLost = false;
@@ -238,15 +239,15 @@ final class StorageFaults {
                         .allMatch(each -> SimulatedMembership.isQuorum(each, intactVoters));
     }
 
-    /// Returns whether a member that may lead can put a damaged log together: from what it has
-    /// itself, and from the logs and suspect files of all members.
+    /// Returns whether a member that may lead can rebuild a damaged log from its own data and from
+    /// the logs and suspect files of all members.
     private boolean canBeRebuilt(LogDamage damage) {
         Invariants all = simulation.invariants;
         for (long zxid = damage.provenZxid(); ; zxid = all.previousOf(zxid)) {
             boolean hasCopy = false;
             for (SimulatedHost host : simulation.hosts()) {
                 SimulatedDisk disk = host.disk();
-                // Its election would bring back entries that a later leader has left out.
+                // Its election would bring back entries that a later leader has discarded.
                 boolean hasTooMuch =
                         disk.durableEnd() > damage.provenZxid()
                                 && disk.claimedEpoch() < damage.epoch();

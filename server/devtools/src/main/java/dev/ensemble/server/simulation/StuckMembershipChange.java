@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 /// the disks of members 2 and 4 are lost. Of the new voters only member 1 is left, so the change
 /// never gets its quorum.
 ///
-/// A person ends this by quorum-loss recovery (`docs/recovery.md`). No acknowledged write may be
-/// missing afterwards, since every quorum that acked one had a disk that is left.
+/// An administrator resolves this by quorum-loss recovery (`docs/recovery.md`). No acknowledged
+/// write may be missing afterwards, since every quorum that acked one included a surviving disk.
 final class StuckMembershipChange {
     private final Simulation simulation;
 
@@ -91,7 +91,8 @@ final class StuckMembershipChange {
                 && Invariants.isVoter(ensemble, host.myid(), identity.incarnation());
     }
 
-    /// Returns whether a person may choose the data of this member, which need not be a voter.
+    /// Returns whether an administrator may choose the data of this member, which need not be a
+    /// voter.
     private boolean hasData(SimulatedHost host) {
         SimulatedDisk disk = host.disk();
         return disk.identity().state() != MemberIdentity.State.BLANK
@@ -99,7 +100,7 @@ final class StuckMembershipChange {
                 && committed(disk).members().containsKey(host.myid());
     }
 
-    /// Does the quorum-loss recovery: the ensemble goes on with the newest data that a member
+    /// Performs the quorum-loss recovery: the ensemble continues with the newest data that a member
     /// holds. All other members restart with empty disks and follow.
     void recover() {
         simulation.coverage.count(Coverage.Situation.STUCK_MEMBERSHIP_CHANGES);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// What a start has removed from a damaged log, and keeps until the repair.
+/// What startup recovery has removed from a damaged log, and keeps until the repair.
 ///
 /// @param payloads of all entries that the log had, by zxid
 /// @param intactZxids the entries in the suspect files that a search must be able to find

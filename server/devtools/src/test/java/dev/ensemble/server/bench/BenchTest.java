@@ -46,7 +46,7 @@ final class BenchTest {
                 page.contains("ensemble bench " + name), name + " is not in docs/dev/testing.md");
     }
 
-    /// `ensemble` builds all its commands at each start, also where these libraries are missing.
+    /// `ensemble` builds all its commands at each start, even where these libraries are missing.
     @Test
     void commandsLoadWithoutTheLibrariesThatAreNotShipped() throws Exception {
         List<URL> shipped = new ArrayList<>();

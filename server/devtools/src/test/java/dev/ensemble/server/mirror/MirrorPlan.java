@@ -13,7 +13,7 @@ record MirrorPlan(Way way, List<SimulatedFaults.Fault> faults, boolean crashesIn
     /// Ways to cut over.
     enum Way {
         ANY,
-        /// ZooKeeper's servers go on without clients.
+        /// ZooKeeper's servers keep running without clients.
         SERVERS_RUN,
         /// They are stopped one by one.
         SERVERS_STOP

@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// One seed: a ZooKeeper ensemble with clients, a mirror, and a person who moves from one to the
-/// other, while servers, the mirror and the network fail between any two packets.
+/// One seed: a ZooKeeper ensemble with clients, a mirror, and an administrator who migrates from
+/// one to the other, while servers, the mirror and the network fail between any two packets.
 ///
 /// [SimulatedZooKeeper] is a model, and [SimulatedMirror] runs the real code. Whatever happens, the
 /// mirror never shows what may still be lost, and ZooKeeper does not notice it. In the end one side
@@ -32,13 +32,13 @@ final class MirrorSimulation {
     /// Longest time until everything works once there are no more faults.
     private static final long RECOVERY_NANOS = 90 * Schedule.SECONDS;
 
-    /// Longest time until a person has started all servers.
+    /// Longest time until the administrator has started all servers.
     private static final long START_NANOS = 2 * Schedule.SECONDS;
 
     private static final int MOST_ATTEMPTS = 3;
     private static final int MOST_PEACEFUL_ATTEMPTS = 8;
 
-    /// Disk operations of a cut are fewer.
+    /// More than the number of disk operations in a cutover.
     private static final int DISK_OPERATIONS = 60;
 
     private final MirrorPlan plan;
@@ -50,21 +50,22 @@ final class MirrorSimulation {
     private final Config config;
     private final List<SimulatedClient> clients;
 
-    /// Comes to ZooKeeper's servers when nobody should.
+    /// A client that connects to ZooKeeper's servers when none should.
     private final SimulatedClient visitor;
 
     private final List<SimulatedClient.Port> servers;
 
-    /// Whether ZooKeeper's servers are stopped during the cut. Else they go on without clients.
+    /// Whether ZooKeeper's servers are stopped during the cutover. Otherwise they keep running
+    /// without clients.
     private final boolean serversStop;
 
-    /// Longest time until the person does what the command asks for.
+    /// Longest time until the administrator follows an instruction of the command.
     private final long longestStepMillis;
 
     private final SimulatedMirrorClients nobody;
     private @Nullable SimulatedMirror mirror;
 
-    /// A server that the person has not named to the mirror; null for none.
+    /// A server that the administrator left out of the mirror's list; null for none.
     private @Nullable SimulatedServer forgotten;
 
     private boolean isAttempting;
@@ -73,7 +74,7 @@ final class MirrorSimulation {
 
     /// @param plan what the seed does not choose
     /// @param config of the member that the mirror becomes
-    /// @param live takes each event as text; null for none
+    /// @param live receives each event as text; null for none
     MirrorSimulation(
             long seed,
             MirrorMutation mutation,
@@ -118,9 +119,9 @@ final class MirrorSimulation {
         nobody.die();
     }
 
-    /// Returns the situations that came up.
+    /// Returns the situations that occurred.
     ///
-    /// @throws Violation if something did not hold
+    /// @throws Violation if an invariant does not hold
     Set<MirrorSituation> run() {
         SimulatedThread _ =
                 world.start(() -> {
@@ -139,7 +140,7 @@ final class MirrorSimulation {
         return world.met();
     }
 
-    // The steps of the person who migrates.
+    // The administrator's steps.
 
     private void work() {
         sleep(1000, 5000);
@@ -160,7 +161,7 @@ final class MirrorSimulation {
         faults.end();
         clients.forEach(SimulatedClient::stayAwake);
         if (forgotten != null && !isDone && !isUndone) {
-            // The refusal has told the person to name that server.
+            // The rejection has told the administrator to add that server.
             forgotten = null;
             mirror().die();
             restartMirror();
@@ -187,7 +188,7 @@ final class MirrorSimulation {
         SimulatedThread.sleep(random.between(lowMillis, highMillis) * Schedule.MILLIS);
     }
 
-    /// Returns whether this holds within some time.
+    /// Returns whether the condition holds within this time.
     private boolean await(BooleanSupplier condition, long nanos) {
         long end = world.nowNanos() + nanos;
         while (!condition.getAsBoolean()) {
@@ -262,12 +263,12 @@ final class MirrorSimulation {
         return all;
     }
 
-    // The cut.
+    // The cutover.
 
-    /// Attempts a cut, and repairs what has ended in it.
+    /// Attempts a cutover, and restarts whatever stopped during it.
     ///
-    /// @param mayFail whether the person makes mistakes, and the mirror may crash
-    /// @return whether the mirror is a member now
+    /// @param mayFail whether the administrator makes mistakes, and the mirror may crash
+    /// @return whether the mirror has become a member
     private boolean attempt(boolean mayFail) {
         isAttempting = true;
         if (mayFail && (plan.crashesInSeal() || random.happens(0.3))) {
@@ -291,9 +292,9 @@ final class MirrorSimulation {
         return isDone;
     }
 
-    /// Starts what has ended, as the manual says: the mirror before any server.
+    /// Restarts whatever has stopped, in the order of the manual: the mirror before any server.
     ///
-    /// @return whether the mirror has finished the cut
+    /// @return whether the mirror has finished the cutover
     private boolean repair() {
         if (mirror().isDead()) {
             world.meet(MirrorSituation.MIRROR_CRASHED_IN_A_CUT);
@@ -327,7 +328,7 @@ final class MirrorSimulation {
         return attempt(false);
     }
 
-    /// @param hasVisitor whether a client comes to ZooKeeper in the meantime
+    /// @param hasVisitor whether a client connects to ZooKeeper in the meantime
     private boolean cutWhileServersRun(boolean hasVisitor) {
         ensemble.forbidClients(true);
         clients.forEach(each -> each.setPorts(List.of(mirrorPort())));
@@ -363,7 +364,7 @@ final class MirrorSimulation {
         return true;
     }
 
-    /// Lets the visitor come and go.
+    /// Connects and disconnects the visitor at random.
     private void visit() {
         isVisited = true;
         world.schedule()
@@ -377,7 +378,7 @@ final class MirrorSimulation {
                         });
     }
 
-    /// The command `ensemble mirror cut --when-stopped`, which says what to do next.
+    /// The command `ensemble mirror cut --when-stopped`, which prints what to do next.
     private final class Command {
         private String step = "";
         private SimulatedMirror.@Nullable Answer result;
@@ -426,7 +427,7 @@ final class MirrorSimulation {
                         && step.startsWith("Stop one more")
                         && command.result == null
                         && random.happens(0.15)) {
-                    // Ctrl-C, and then the server is stopped all the same.
+                    // Ctrl-C, and then the server is stopped anyway.
                     world.meet(MirrorSituation.COMMANDS_INTERRUPTED);
                     boolean hasQuorum =
                             ensemble.servers().stream().filter(SimulatedServer::isRunning).count()
@@ -477,7 +478,7 @@ final class MirrorSimulation {
         }
     }
 
-    /// Goes back to ZooKeeper.
+    /// Rolls back to ZooKeeper.
     private void undo() {
         world.meet(MirrorSituation.CUTS_UNDONE);
         mirror().die();
@@ -485,7 +486,7 @@ final class MirrorSimulation {
         clients.forEach(each -> each.setPorts(servers));
     }
 
-    // The end.
+    // Final checks.
 
     private void check(boolean isDone) {
         List<Long> before = clients.stream().map(SimulatedClient::ackedCount).toList();

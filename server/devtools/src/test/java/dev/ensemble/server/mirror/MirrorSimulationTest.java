@@ -40,12 +40,12 @@ import java.util.function.Consumer;
 final class MirrorSimulationTest {
     private static final int SEEDS = Integer.getInteger("ensemble.seeds", TestEffort.times(100));
 
-    /// Seeds to try for a mutation whose own seed does not notice it any more.
+    /// Number of seeds to try for a mutation that its own seed no longer detects.
     private static final int SEEDS_PER_MUTATION = 1000;
 
     private static final int WORKERS = Runtime.getRuntime().availableProcessors();
 
-    /// Loggers of the code that is simulated. It warns of each fault.
+    /// Loggers of the simulated code, which logs a warning for each fault.
     private static final List<Logger> LOGGERS =
             List.of(
                     (Logger) LoggerFactory.getLogger(MirrorFollower.class),
@@ -85,7 +85,7 @@ final class MirrorSimulationTest {
         var violations = new TreeMap<Long, Violation>();
         var workers = new ArrayList<Thread>();
         for (int i = 0; i < WORKERS; i++) {
-            // Virtual threads change quickly from one to another, as each run does all the time.
+            // Each run switches threads constantly, which is fast with virtual threads.
             workers.add(
                     Thread.ofVirtual()
                             .start(() -> {

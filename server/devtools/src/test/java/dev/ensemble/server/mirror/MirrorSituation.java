@@ -1,7 +1,7 @@
 package dev.ensemble.server.mirror;
 
-/// Situations that the seeds of [MirrorSimulation] must meet together. Seeds that never meet one
-/// prove nothing about it.
+/// Situations that some seed of [MirrorSimulation] must reach. Seeds that never reach one prove
+/// nothing about it.
 enum MirrorSituation {
     ELECTIONS,
     ELECTIONS_THAT_FAILED,

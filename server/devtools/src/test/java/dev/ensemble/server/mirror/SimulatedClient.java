@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// A client that writes numbers from 1 on, each into a znode of its own with the next sequence
-/// number. So the tree shows which of them were written, how often, and in which order.
+/// A client that writes the numbers from 1 up, each into a new sequential znode. So the tree shows
+/// which of them were written, how often, and in which order.
 final class SimulatedClient {
     /// An address at which clients are served.
     interface Port {
-        /// Connects. The answer comes later, by [#onAttached], [#onExpired] or [#onClosed].
+        /// Connects. The result comes later, through [#onAttached], [#onExpired] or [#onClosed].
         ///
         /// @param session 0 for a new one
         /// @param seen highest zxid that the client has seen
@@ -40,10 +40,10 @@ final class SimulatedClient {
         /// Returns whether the server answers pings.
         boolean answersPings();
 
-        /// Returns whether the leader hears of this session.
+        /// Returns whether this session is reported to the leader.
         boolean isServed();
 
-        /// Returns whether a cut has to keep what was written here.
+        /// Returns whether a cutover must preserve the writes of this connection.
         boolean mustBeKept();
     }
 
@@ -93,7 +93,7 @@ final class SimulatedClient {
         world.schedule().after(world.random().around(PING_NANOS), this::writeSometimes);
     }
 
-    /// Returns the znode with everything that a client writes.
+    /// Returns the parent znode of everything that a client writes.
     static String parent(int client) {
         return "/client" + client;
     }
@@ -106,13 +106,13 @@ final class SimulatedClient {
         connect();
     }
 
-    /// From now on the client does not stand still any more.
+    /// Prevents further stalls of this client.
     void stayAwake() {
         maySleep = false;
         awakeNanos = 0;
     }
 
-    /// Stops to write, but stays connected.
+    /// Pauses or resumes writing. The client stays connected.
     void pauseWriting(boolean next) {
         isPaused = next;
     }
@@ -138,7 +138,7 @@ final class SimulatedClient {
             disconnect();
         }
         if (time < awakeNanos) {
-            // This client stands still.
+            // This client is stalled.
         } else if (now == null) {
             connect();
         } else if (now.answersPings() && isAttached) {
@@ -200,7 +200,7 @@ final class SimulatedClient {
                                 Request.CreateOp.CREATE, path, data, Acl.OPEN, flags, 0));
     }
 
-    // Answers.
+    // Replies.
 
     /// @param zxid of the server. ZooKeeper's clients learn it with their first reply. Before that
     ///   a leader that was replaced may tell them that a new session has expired
@@ -226,7 +226,7 @@ final class SimulatedClient {
         }
     }
 
-    /// The server does not know the session any more.
+    /// The server no longer knows the session.
     void onExpired(Connection from) {
         if (!from.equals(connection)) {
             return;
@@ -279,7 +279,7 @@ final class SimulatedClient {
         }
     }
 
-    // The end.
+    // Final checks.
 
     /// Checks that the tree has everything that was acknowledged, once and in order.
     void check(Tree tree) {
@@ -305,7 +305,7 @@ final class SimulatedClient {
                         "the acknowledged write " + number + " of client " + id + " is missing");
             }
         });
-        // Like any write, the ephemeral is lost if its client came to ZooKeeper after the last
+        // Like any write, the ephemeral is lost if its client connected to ZooKeeper after the last
         // check.
         if (isSettled() && Objects.requireNonNull(ephemeralAckedBy).mustBeKept()) {
             Violation.unless(

@@ -17,8 +17,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/// A transaction of the simulated ZooKeeper, with the whole history before it. So the last entry is
-/// the log of a server.
+/// A transaction of the simulated ZooKeeper, with the whole history before it. So the last entry
+/// represents the log of a server.
 final class SimulatedEntry {
     private static final int OWNER = 0;
 
@@ -60,7 +60,7 @@ final class SimulatedEntry {
 
     /// Returns the history with one more transaction.
     ///
-    /// @param session that asked for it
+    /// @param session that requested it
     SimulatedEntry with(long zxid, long session, int cxid, long timeMillis, Txn txn) {
         var header = new TxnHeader(session, OWNER, 0, 0, timeMillis);
         AppliedTxn next;

@@ -29,7 +29,7 @@ final class SimulatedFaults {
     private boolean restartsServers = true;
 
     /// @param kinds the faults that may happen; empty for all
-    /// @param crashMirror ends the mirror's process at any moment
+    /// @param crashMirror kills the mirror's process at any moment
     SimulatedFaults(
             SimulatedWorld world,
             SimulatedZooKeeper ensemble,
@@ -47,7 +47,7 @@ final class SimulatedFaults {
         next();
     }
 
-    /// Lets something fail within this time.
+    /// Injects a fault within this time.
     void strikeWithin(long nanos) {
         world.schedule()
                 .after(
@@ -59,7 +59,7 @@ final class SimulatedFaults {
                         });
     }
 
-    /// Ends all faults. Servers that have ended stay so.
+    /// Ends all faults. Stopped servers stay stopped.
     void end() {
         isActive = false;
         ensemble.isolate(Set.of(), false);
@@ -67,7 +67,7 @@ final class SimulatedFaults {
         ensemble.servers().forEach(SimulatedServer::resume);
     }
 
-    /// Sets whether servers that have crashed start by themselves.
+    /// Sets whether crashed servers restart automatically.
     void restartServers(boolean next) {
         restartsServers = next;
     }
@@ -128,7 +128,7 @@ final class SimulatedFaults {
         }
     }
 
-    /// Returns often a leader, where faults do the most harm.
+    /// Returns a random server; often a leader, where faults do the most harm.
     private SimulatedServer victim() {
         List<SimulatedServer> leaders =
                 ensemble.servers().stream().filter(each -> each.leadership() != null).toList();
@@ -139,7 +139,7 @@ final class SimulatedFaults {
                                 : leaders);
     }
 
-    /// Returns this server, and sometimes others, but no quorum.
+    /// Returns this server, and sometimes others, but never a quorum.
     private Set<SimulatedServer> withOthers(SimulatedServer server) {
         var all = new HashSet<>(Set.of(server));
         for (SimulatedServer each : ensemble.servers()) {

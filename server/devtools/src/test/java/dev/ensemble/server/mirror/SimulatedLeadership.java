@@ -71,7 +71,7 @@ final class SimulatedLeadership {
     private boolean isOver;
     private long tick;
 
-    /// When each session was heard of last.
+    /// When each session was last heard from.
     private final Map<Long, Long> heardNanos = new HashMap<>();
 
     /// The server or link whose connection has the session.
@@ -223,7 +223,7 @@ final class SimulatedLeadership {
         });
     }
 
-    /// @param isCrash whether the process has ended, so that connections lose what is under way
+    /// @param isCrash whether the process has died, so that packets in flight are lost
     void end(boolean isCrash) {
         world.trace().add(self.id(), "leads no more", "in epoch " + epoch);
         isOver = true;
@@ -313,7 +313,7 @@ final class SimulatedLeadership {
 
     // Requests.
 
-    /// Takes a request (`PrepRequestProcessor`).
+    /// Handles a request (`PrepRequestProcessor`).
     ///
     /// @param owner server or link that has the client
     void request(Object owner, LeaderPackets.Forwarded request) {
@@ -382,7 +382,7 @@ final class SimulatedLeadership {
         }
     }
 
-    /// Gives a session to a server or link. {@return whether it exists}
+    /// Assigns a session to a server or link. Returns whether the session exists.
     boolean revalidate(Object owner, long session) {
         if (proposed.tree().session(session) == null) {
             return false;

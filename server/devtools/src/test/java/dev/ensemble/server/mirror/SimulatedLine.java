@@ -6,8 +6,8 @@ import dev.ensemble.server.simulation.core.SeededRandom;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 
-/// One direction of a simulated connection, or a disk: what is sent arrives in order, each after a
-/// delay of its own.
+/// One direction of a simulated connection, or a disk: messages arrive in order, each after its own
+/// delay.
 final class SimulatedLine {
     private static final long RETRY_NANOS = 20 * Schedule.MILLIS;
 
@@ -21,8 +21,8 @@ final class SimulatedLine {
     private boolean isClosed;
 
     /// @param meanNanos mean delay
-    /// @param isBlocked whether nothing arrives now, since the network is cut or the other end
-    ///   stands still
+    /// @param isBlocked whether nothing arrives now, since the network is partitioned or the other
+    ///     end is paused
     SimulatedLine(
             Schedule schedule, SeededRandom random, long meanNanos, BooleanSupplier isBlocked) {
         this.schedule = schedule;
@@ -48,7 +48,7 @@ final class SimulatedLine {
             schedule.after(RETRY_NANOS, this::deliver);
             return;
         }
-        // Removed afterwards, so that what it sends on this line follows.
+        // Removed afterwards, so that what it sends on this line is queued behind it.
         underWay.getFirst().arrival().run();
         underWay.pollFirst();
         if (!isClosed && !underWay.isEmpty()) {
@@ -56,7 +56,7 @@ final class SimulatedLine {
         }
     }
 
-    /// Loses everything that has not arrived.
+    /// Drops everything that has not arrived.
     void close() {
         isClosed = true;
         underWay.clear();

@@ -22,8 +22,8 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
-/// A connection from a mirror to the port of a server at which only a leader listens, with what the
-/// leader does at its end (`LearnerHandler` in ZooKeeper).
+/// A connection from a mirror to a server's quorum port, on which only a leader listens, and the
+/// leader's handler for it (`LearnerHandler` in ZooKeeper).
 final class SimulatedLink implements ZooKeeperServers.Connection {
     private static final long SILENCE_NANOS =
             SimulatedZooKeeper.INIT_LIMIT * SimulatedZooKeeper.TICK_NANOS;
@@ -101,7 +101,7 @@ final class SimulatedLink implements ZooKeeperServers.Connection {
         };
     }
 
-    /// Waits until there is something to read, or the connection has ended.
+    /// Waits until there is something to read, or the connection is closed.
     private void awaitBytes() throws IOException {
         while (readUpTo == reading.length) {
             if (isClosed) {
@@ -190,7 +190,7 @@ final class SimulatedLink implements ZooKeeperServers.Connection {
 
     /// The leader closes the connection.
     ///
-    /// @param losesPackets whether packets that are under way are lost, in the middle of one maybe
+    /// @param losesPackets whether packets in flight are lost, possibly from the middle of one
     void endByLeader(boolean losesPackets) {
         leave();
         toLeader.close();
@@ -341,7 +341,7 @@ final class SimulatedLink implements ZooKeeperServers.Connection {
         return Math.max(of.proposed().zxid(), Zxid.of(of.epoch(), 0));
     }
 
-    // Synchronisation (`LearnerHandler.syncFollower`).
+    // Synchronization (`LearnerHandler.syncFollower`).
 
     private void synchronize(SimulatedLeadership from, long last) {
         var packets = new ArrayList<byte[]>();
@@ -364,7 +364,7 @@ final class SimulatedLink implements ZooKeeperServers.Connection {
         }
     }
 
-    /// Writes a snapshot while the leader goes on, so it may have later changes.
+    /// Writes a snapshot while the leader keeps committing, so it may contain later changes.
     private void sendSnapshot(SimulatedLeadership from, long zxid) {
         world.meet(MirrorSituation.SNAPSHOTS);
         world.schedule()
@@ -392,7 +392,7 @@ final class SimulatedLink implements ZooKeeperServers.Connection {
         }
     }
 
-    /// Sends what a learner lacks. {@return the last sent transaction; -1 if a snapshot is needed}
+    /// Sends what a learner lacks. Returns the last transaction sent; -1 if a snapshot is needed.
     private long difference(SimulatedLeadership from, long last) {
         long lastProcessed = from.lastProcessed();
         List<SimulatedEntry> all = List.copyOf(from.applied().after(0));

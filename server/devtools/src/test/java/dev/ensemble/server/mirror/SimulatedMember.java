@@ -40,7 +40,7 @@ final class SimulatedMember implements MemberInbox {
         }
     }
 
-    /// @param clients takes the results
+    /// @param clients receives the results
     SimulatedMember(
             SimulatedWorld world,
             Config config,

@@ -26,9 +26,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// One process of a mirror, until it ends or is a member: [MirrorFollower], [ForwardedRequests],
-/// [MirrorCut] and [MirrorData], with a small version of what [MirrorNode], [MirrorRequests] and
-/// [MirrorAdmin] do around them.
+/// One process of a mirror, until it exits or becomes a member: [MirrorFollower],
+/// [ForwardedRequests], [MirrorCut] and [MirrorData], with a small version of what [MirrorNode],
+/// [MirrorRequests] and [MirrorAdmin] do around them.
 final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listener {
     private static final int MYID = 1;
     private static final long STORE_NANOS = 3 * Schedule.SECONDS;
@@ -43,15 +43,15 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
     private final List<ForwardedRequests.Outgoing> outgoing = new ArrayList<>();
     private boolean isDead;
 
-    /// Called when the requests of clients begin to wait.
+    /// Called when the mirror begins to hold back client requests.
     private Runnable onHold = () -> {};
 
-    /// Called before the cut writes to the disk.
+    /// Called before the cutover writes to the disk.
     private Runnable beforeSeal = () -> {};
 
     private boolean isHeld;
 
-    // Null until the data are loaded, or while they are those of a member.
+    // Null until the data is loaded, or while it belongs to a member.
     private @Nullable MirrorData data;
     private @Nullable MirrorFollower follower;
     private @Nullable ForwardedRequests requests;
@@ -60,7 +60,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
     private @Nullable SimulatedMirrorClients clients;
     private @Nullable SimulatedMember member;
 
-    /// Result of an attempt to cut.
+    /// Result of a cutover attempt.
     enum Answer {
         DONE,
         STILL_RUNNING,
@@ -68,7 +68,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
         ENDED
     }
 
-    /// @param reason what the person reads
+    /// @param reason the message shown to the administrator
     record CutAnswer(Answer answer, String reason) {}
 
     SimulatedMirror(
@@ -155,7 +155,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
         member = next;
     }
 
-    /// Ends the process at once.
+    /// Kills the process at once.
     void die() {
         if (clients != null) {
             clients.die();
@@ -219,7 +219,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
             try {
                 each.leader().send(List.<ObserverRequest>of(each.request()));
             } catch (IOException _) {
-                // The follower notices the end of the link.
+                // The follower notices that the link is closed.
             }
         }
     }
@@ -279,7 +279,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
         return requests;
     }
 
-    // The cut.
+    // The cutover.
 
     void onHold(Runnable next) {
         onHold = next;
@@ -289,11 +289,11 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
         beforeSeal = next;
     }
 
-    /// Attempts a cut, as `ensemble mirror cut` does. Called by the thread of a person.
+    /// Attempts a cutover, as `ensemble mirror cut` does. Called on the administrator's thread.
     ///
-    /// @param waitNanos how long to wait for the end of ZooKeeper's quorum; 0 if its servers go on
-    ///   without clients
-    /// @param isWanted false once the person has interrupted the command
+    /// @param waitNanos how long to wait for ZooKeeper to lose its quorum; 0 if its servers keep
+    ///     running without clients
+    /// @param isWanted false once the administrator has interrupted the command
     CutAnswer cut(long waitNanos, BooleanSupplier isWanted) {
         if (isDead) {
             return new CutAnswer(Answer.ENDED, "");

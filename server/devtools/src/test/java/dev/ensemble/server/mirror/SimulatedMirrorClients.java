@@ -40,7 +40,7 @@ final class SimulatedMirrorClients implements SimulatedClient.Port {
     private boolean isDead;
     private long confirmedNanos;
 
-    /// The end of one connection.
+    /// The mirror's end of one connection.
     private final class MirrorConnection implements SimulatedClient.Connection {
         private final long id = ++lastConnection;
         private final SimulatedClient client;
@@ -97,7 +97,7 @@ final class SimulatedMirrorClients implements SimulatedClient.Port {
         }
     }
 
-    /// @param inbox takes the requests
+    /// @param inbox receives the requests
     SimulatedMirrorClients(SimulatedWorld world, Tree tree, Consumer<List<Input>> inbox) {
         this.world = world;
         this.tree = tree;
@@ -115,12 +115,12 @@ final class SimulatedMirrorClients implements SimulatedClient.Port {
         }
     }
 
-    /// Returns whether a client has this session here, as far as the mirror was told.
+    /// Returns whether a client has this session here, as far as the mirror knows.
     boolean hasClient(long session) {
         return sessionsByConnection.containsValue(session);
     }
 
-    /// The process has ended.
+    /// The process has died.
     void die() {
         isDead = true;
         for (MirrorConnection each : connections.values()) {

@@ -75,7 +75,7 @@ final class SimulatedServer {
         }
     }
 
-    /// Ends the process, as a crash or a person does.
+    /// Stops the process, by a crash or on an administrator's command.
     void stop() {
         if (!isRunning) {
             return;
@@ -141,7 +141,7 @@ final class SimulatedServer {
         }
     }
 
-    /// Ends the present role.
+    /// Leaves the current role.
     void look() {
         SimulatedLeadership followed = follows;
         leads = null;
@@ -159,7 +159,7 @@ final class SimulatedServer {
         return isActive() && leads == null && follows == null;
     }
 
-    /// Asks the leader, which may be this server. There is no answer if there is none.
+    /// Asks the leader, which may be this server. Without a leader there is no reply.
     <T> void askLeader(Function<SimulatedLeadership, T> question, Consumer<T> answer) {
         SimulatedLeadership led = leads;
         SimulatedLeadership followed = follows;
@@ -209,7 +209,7 @@ final class SimulatedServer {
         leaderHeardNanos = world.nowNanos();
     }
 
-    /// Takes over the history of a leader, in place of the own one.
+    /// Replaces this server's history by that of a leader.
     void synchronize(SimulatedLeadership leadership, SimulatedEntry history, Runnable stored) {
         if (follows == leadership) {
             disk.send(() -> {
@@ -228,7 +228,7 @@ final class SimulatedServer {
         });
     }
 
-    /// Applies everything up to this entry, and answers the clients.
+    /// Applies everything up to this entry, and replies to the clients.
     void apply(SimulatedEntry last) {
         for (SimulatedEntry each : last.after(applied.zxid())) {
             applied = each;
@@ -238,7 +238,7 @@ final class SimulatedServer {
 
     /// Begins to serve clients.
     void serve(SimulatedEntry committed) {
-        // After a restart or a change of leader the tree is loaded anew.
+        // After a restart or a change of leader the tree is reloaded.
         applied = committed;
         isServing = true;
     }
@@ -256,7 +256,7 @@ final class SimulatedServer {
         return isActive() && isServing;
     }
 
-    /// Returns the answer to `srvr`.
+    /// Returns the response to `srvr`.
     ServerReport report() {
         boolean isLeader = leads != null;
         return isServing

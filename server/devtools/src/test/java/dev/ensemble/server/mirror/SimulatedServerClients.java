@@ -21,7 +21,7 @@ final class SimulatedServerClients implements SimulatedClient.Port {
     private final List<ServerConnection> connections = new ArrayList<>();
     private long lastSession;
 
-    /// When a mirror has asked last whether there are any clients.
+    /// When a mirror last checked whether there are any clients.
     private long askedNanos;
 
     private final class ServerConnection implements SimulatedClient.Connection {
@@ -74,7 +74,7 @@ final class SimulatedServerClients implements SimulatedClient.Port {
             return server.isServing();
         }
 
-        /// After a mirror has seen that there are no clients, nobody may come any more.
+        /// Once a mirror has seen that there are no clients, none may connect.
         @Override
         public boolean mustBeKept() {
             return acceptedNanos <= askedNanos || !server.ensemble().isWithoutClients();
@@ -176,7 +176,8 @@ final class SimulatedServerClients implements SimulatedClient.Port {
                 .orElse(null);
     }
 
-    /// Answers a request of this connection. An earlier one of the same session may have sent it.
+    /// Replies to a request of this connection. An earlier connection of the same session may have
+    /// sent it.
     private static void reply(ServerConnection to, SimulatedEntry entry, Code code) {
         if (to.unanswered.remove(entry.cxid())) {
             to.toClient.send(() -> to.client.onReply(to, entry.cxid(), entry.zxid(), code));
@@ -195,7 +196,7 @@ final class SimulatedServerClients implements SimulatedClient.Port {
         return connections.size();
     }
 
-    /// A cut has asked for the clients.
+    /// A cutover has checked for clients.
     void asked() {
         askedNanos = world.nowNanos();
     }

@@ -18,7 +18,7 @@ final class SimulatedSockets implements ZooKeeperServers {
     private final SimulatedZooKeeper ensemble;
     private final SimulatedWorld world;
 
-    /// Whether no server answers to `srvr` while the mirror looks for a leader.
+    /// Whether no server responds to `srvr` while the mirror looks for a leader.
     private final boolean isSilent;
 
     SimulatedSockets(SimulatedZooKeeper ensemble, SimulatedWorld world) {
@@ -49,7 +49,7 @@ final class SimulatedSockets implements ZooKeeperServers {
         return ask(server.host(), false);
     }
 
-    /// @param isForCut whether a cut wants to know if there are clients
+    /// @param isForCut whether a cutover is checking for clients
     private ServerReport ask(String host, boolean isForCut) throws IOException {
         SimulatedServer server = ensemble.at(host);
         travel();

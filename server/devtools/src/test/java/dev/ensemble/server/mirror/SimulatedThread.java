@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Semaphore;
 
-/// Runs code that waits, in simulated time: the simulation stands still while this code runs, and
-/// the code waits by [#await] until the simulation wakes it. So a seed always gives the same run,
+/// Runs blocking code in simulated time: the simulation is suspended while this code runs, and the
+/// code blocks in [#await] until the simulation wakes it. So a seed always gives the same run,
 /// although there are several threads.
 final class SimulatedThread {
-    /// Ends the code of a thread whose process was killed.
+    /// Unwinds a thread whose process was killed.
     static final class Killed extends Error {
         private static final long serialVersionUID = 1;
 
@@ -34,7 +34,7 @@ final class SimulatedThread {
     private boolean isWoken;
     private boolean isWaiting;
 
-    /// Number of the present wait, so that the alarm of an earlier one is ignored.
+    /// Number of the current wait, so that the timer of an earlier one is ignored.
     private long wait;
 
     private @Nullable Throwable failure;
@@ -44,7 +44,7 @@ final class SimulatedThread {
         this.body = body;
     }
 
-    /// Starts as soon as the present event of the simulation is over.
+    /// Starts the thread as soon as the current event of the simulation is over.
     static SimulatedThread start(Schedule schedule, Body body) {
         var thread = new SimulatedThread(schedule, body);
         thread.isWaiting = true;
@@ -61,7 +61,7 @@ final class SimulatedThread {
                 body.run();
             }
         } catch (Killed _) {
-            // As ordered.
+            // The expected result of a kill.
         } catch (Throwable e) {
             failure = e;
         }
@@ -101,7 +101,7 @@ final class SimulatedThread {
         }
     }
 
-    /// Ends the thread at once. Called by the simulation or by another thread.
+    /// Kills the thread at once. Called by the simulation or by another thread.
     void kill() {
         isKilled = true;
         if (isWaiting) {
@@ -109,14 +109,13 @@ final class SimulatedThread {
         }
     }
 
-    /// Returns the thread that calls this.
     static SimulatedThread current() {
         return CURRENT.get();
     }
 
     /// Called by the thread itself: waits until [#wake], or for this time.
     ///
-    /// @return false if the time is over
+    /// @return false on timeout
     static boolean await(long nanos) {
         return current().awaitWake(nanos);
     }

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 
 /// Everything that the parts of one [MirrorSimulation] share.
 ///
-/// @param met the situations that have come up
+/// @param met the situations that have occurred
 /// @param packetNanos usual mean delay of a packet
 /// @param threads all that were started
 record SimulatedWorld(
@@ -30,7 +30,7 @@ record SimulatedWorld(
         return new SimulatedLine(schedule, random, meanNanos, isBlocked);
     }
 
-    /// Returns a mean delay, which is long now and then.
+    /// Returns a mean delay, which is occasionally long.
     long delay() {
         return random.happens(0.3) ? random.between(0, 300 * Schedule.MILLIS) : packetNanos;
     }

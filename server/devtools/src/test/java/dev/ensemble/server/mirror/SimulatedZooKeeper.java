@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 /// A small model of a ZooKeeper ensemble, as far as its clients and a mirror can see it: servers
 /// with a log and epochs, elections, and leaders that may not know that they were replaced.
 ///
-/// An election is one step here. It changes nothing for a mirror: before it a server has no leader,
-/// and afterwards a quorum has accepted the new epoch.
+/// An election is a single step here, which makes no difference to a mirror: before it a server has
+/// no leader, and afterwards a quorum has accepted the new epoch.
 final class SimulatedZooKeeper {
     static final long TICK_NANOS = 500 * Schedule.MILLIS;
     static final int TICK_MILLIS = (int) (TICK_NANOS / Schedule.MILLIS);
@@ -38,7 +38,7 @@ final class SimulatedZooKeeper {
     private final Map<Long, SimulatedEntry> committed = new HashMap<>();
     private SimulatedEntry newest;
 
-    /// Servers on the smaller side of a cut network.
+    /// Servers on the minority side of a partition.
     private Set<SimulatedServer> isolated = Set.of();
 
     /// Servers that the mirror cannot reach.
@@ -46,7 +46,7 @@ final class SimulatedZooKeeper {
 
     private final List<Runnable> endListeners = new ArrayList<>();
 
-    /// Ticks without news after which servers give each other up.
+    /// Ticks of silence after which servers give up on each other.
     final int syncLimit;
 
     /// Whether the servers run ZooKeeper 3.4.
@@ -58,7 +58,7 @@ final class SimulatedZooKeeper {
     /// Whether a leader reads its log for a learner that needs more.
     final boolean readsLog;
 
-    /// Whether clients may not come to the servers any more.
+    /// Whether clients may no longer connect to the servers.
     private boolean isWithoutClients;
 
     /// @param size number of servers
@@ -119,7 +119,7 @@ final class SimulatedZooKeeper {
         return servers.get(Integer.parseInt(host.substring(HOST.length())) - 1);
     }
 
-    /// Returns what a leader says about the members; empty before 3.5.
+    /// Returns the configuration that a leader reports; empty before 3.5.
     String configuration() {
         var text = new StringBuilder();
         if (!isBefore35) {
@@ -168,7 +168,7 @@ final class SimulatedZooKeeper {
         return !unreachable.contains(server);
     }
 
-    /// Calls this whenever a server ends.
+    /// Registers a listener that is called whenever a server stops.
     void onEnd(Runnable listener) {
         endListeners.add(listener);
     }
@@ -244,7 +244,7 @@ final class SimulatedZooKeeper {
         world.schedule().after(world.random().between(100, 500) * Schedule.MILLIS, this::elect);
     }
 
-    /// Returns the leadership of which a quorum tells this server; null if there is none.
+    /// Returns the leadership that a quorum reports to this server; null if there is none.
     private @Nullable SimulatedLeadership leadershipFor(SimulatedServer looking) {
         for (SimulatedServer each : servers) {
             SimulatedLeadership leadership = each.leadership();

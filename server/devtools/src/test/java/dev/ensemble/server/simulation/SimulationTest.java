@@ -26,31 +26,31 @@ import java.util.stream.Stream;
 
 /// Runs simulated ensembles under faults. More seeds: `./ensemble simulate --seeds N --from S`.
 final class SimulationTest {
-    /// Seeds that run in any case. More follow while some situation of [Coverage] has not come up.
+    /// Seeds that always run. More follow until every situation of [Coverage] has occurred.
     private static final int SEEDS = TestEffort.times(100);
 
-    /// Number of seeds within which every situation must come up.
+    /// Number of seeds within which every situation must occur.
     private static final int MOST_SEEDS = Math.max(4000, SEEDS);
 
     private static final int BATCH = 50;
 
-    /// The only faults of some runs. They show leaders that do not vote in one of thirty seeds,
+    /// The only faults of some runs. They produce a leader without a vote in one of thirty seeds,
     /// while the usual faults do so in none of 250.
     private static final Set<Fault> CHANGES =
             Set.of(Fault.SPLIT, Fault.HAND_OVER, Fault.CHANGE_MEMBERS);
 
-    /// Seeds that show rare situations with these faults. After a change of the simulation they may
-    /// be others: then the test runs more seeds, and prints those that belong here.
+    /// Seeds that reach rare situations with these faults. If a change of the simulation
+    /// invalidates them, the test runs more seeds and prints those that belong here.
     private static final List<Long> CHANGES_SEEDS = List.of(116L, 180L, 224L, 290L, 344L);
 
-    /// Seeds that show, with the usual faults, the situations that the first 100 do not.
+    /// Seeds that reach, with the usual faults, the situations that the first 100 do not.
     private static final List<Long> RARE_SEEDS = List.of(139L, 211L, 379L, 415L, 479L, 670L, 793L);
 
-    /// Seeds to try for each mutation. Within them each mutation shows where it does harm.
+    /// Number of seeds to try for each mutation. It is enough to expose each of them.
     private static final int SEEDS_PER_MUTATION = 1000;
 
-    /// The first seed that notices each mutation, unless it is 1. After a change of the simulation
-    /// it may be another one: then the test searches, and prints what belongs here.
+    /// The first seed that detects each mutation, unless it is 1. If a change of the simulation
+    /// invalidates one, the test searches and prints what belongs here.
     private static final Map<Mutation, Long> NOTICING_SEEDS =
             Map.ofEntries(
                     entry(Mutation.PROMISE_FORGOTTEN, 40L),
@@ -102,7 +102,7 @@ final class SimulationTest {
         assertTrue(taken >= done / 2, "only " + taken + " locks were taken from another session");
     }
 
-    /// Returns the situations that no earlier seed has shown.
+    /// Returns the situations that no earlier seed has reached.
     private static List<Coverage.Situation> runInto(Coverage coverage, long seed, Set<Fault> only) {
         var seeds = new SeedRunner(0, Mutation.NONE, only);
         seeds.run(seed, null).ifPresent(violation -> fail(violation.getMessage(), violation));
@@ -121,8 +121,8 @@ final class SimulationTest {
                 .toList();
     }
 
-    /// Seeds that once failed, each with the behaviour that it needs. After a change of the
-    /// simulation itself another seed may be the one that fails without it.
+    /// Regression seeds, each with the behavior that it needs. After a change of the simulation
+    /// itself, a different seed may be the one that fails without it.
     @ParameterizedTest(name = "seed {0} with {1} members: {2}")
     @CsvSource({
         "1055, 5, a member that learned votes before it knows the founding configuration committed",
@@ -170,7 +170,7 @@ final class SimulationTest {
         }
     }
 
-    /// Members that treat any delay as a failure cause elections without a reason.
+    /// Members that treat any delay as a failure cause unnecessary elections.
     @Test
     void noticesUnneededElections() {
         assertTrue(

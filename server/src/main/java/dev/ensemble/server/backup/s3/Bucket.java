@@ -45,13 +45,13 @@ import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/// A bucket of an S3-compatible store. Every failure is an [IOException] that names the bucket and
-/// the store's message. After a [StoreUnavailableException] another attempt may succeed.
+/// A bucket of an S3-compatible store. Every failure is an [IOException] with the bucket's name and
+/// the store's message. After a [StoreUnavailableException] a retry may succeed.
 ///
-/// Uses only what all such stores support: parts carry their MD5, not the newer trailing checksums
-/// of Amazon.
+/// Uses only what all such stores support: parts carry their MD5, not Amazon's newer trailing
+/// checksums.
 public final class Bucket implements Closeable {
-    /// Files in the folder with the credentials. The first two are required.
+    /// Files in the credentials directory. The first two are required.
     public static final String ACCESS_KEY = "AWS_ACCESS_KEY_ID";
 
     public static final String SECRET_KEY = "AWS_SECRET_ACCESS_KEY";
@@ -62,8 +62,8 @@ public final class Bucket implements Closeable {
     ///
     /// @param endpoint null: Amazon's endpoint of the region
     /// @param pathStyle whether the bucket is in the path of a URL and not in its host name
-    /// @param credentials folder with the files named above; null: the role that the environment
-    ///   names, see [WorkloadIdentity]
+    /// @param credentials directory with the files named above; null: the role that the environment
+    ///     names, see [WorkloadIdentity]
     public record Access(
             @Nullable URI endpoint, String region, boolean pathStyle, @Nullable Path credentials) {}
 
@@ -73,7 +73,7 @@ public final class Bucket implements Closeable {
     private static final int MAX_PARTS = 10_000;
     private static final int TRIES = 5;
 
-    /// Maximum number of keys in one answer.
+    /// Maximum number of keys in one response.
     private static final int PAGE = 1000;
 
     private static final int SERVER_ERROR = 500;
@@ -82,8 +82,8 @@ public final class Bucket implements Closeable {
     /// How long the store may send nothing before an attempt fails.
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
-    /// How long requests are retried once the store has answered, enough for its restart. A store
-    /// that has never answered more likely has a wrong address.
+    /// How long requests are retried once the store has responded, enough for its restart. If it
+    /// has never responded, the address is more likely wrong.
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
@@ -94,7 +94,7 @@ public final class Bucket implements Closeable {
     private final long partBytes;
     private final Duration patience;
 
-    /// When the present outage of the store began; null while it answers.
+    /// When the current outage of the store began; null while it responds.
     private @Nullable Long failingSinceNanos;
 
     private boolean hasAnswered;
@@ -111,7 +111,7 @@ public final class Bucket implements Closeable {
         return of(name, access, PART_BYTES, PATIENCE);
     }
 
-    /// Returns whether this process has a role, so that it needs no folder with credentials.
+    /// Returns whether this process has a role, so that it needs no credentials directory.
     public static boolean hasRole() {
         return WorkloadIdentity.isPresent();
     }
@@ -172,8 +172,8 @@ public final class Bucket implements Closeable {
         }
     }
 
-    /// Returns the trust managers for the authorities in this file; null if it does not exist, so
-    /// that Java's default authorities apply.
+    /// Returns the trust managers for the CAs in this file; null if it does not exist, so that
+    /// Java's default CAs apply.
     private static TrustManager @Nullable [] trusted(Path file) throws IOException {
         if (Files.notExists(file)) {
             return null;
@@ -200,7 +200,8 @@ public final class Bucket implements Closeable {
         T run() throws IOException;
     }
 
-    /// @throws StoreUnavailableException if the store gives no answer, or one that says so
+    /// @throws StoreUnavailableException if the store does not respond, or reports that it is
+    ///     unavailable
     private <T> T tell(String what, Call<T> call) throws IOException {
         while (true) {
             try {
@@ -267,8 +268,8 @@ public final class Bucket implements Closeable {
         return size(key) >= 0;
     }
 
-    /// Returns -1 if there is no such object. Lists, since those errors give the reason, unlike
-    /// those of a HEAD request.
+    /// Returns -1 if there is no such object. Uses a list request, since its errors give the
+    /// reason, unlike those of a HEAD request.
     private long size(String key) throws IOException {
         return tell(
                 "cannot be listed",
@@ -284,7 +285,7 @@ public final class Bucket implements Closeable {
                                 .orElse(-1));
     }
 
-    /// Returns the names of the objects in a folder, without its subfolders.
+    /// Returns the names of the objects in a directory, without its subdirectories.
     ///
     /// @param folder empty, or ending with a slash
     public List<String> names(String folder) throws IOException {
@@ -294,16 +295,16 @@ public final class Bucket implements Closeable {
                 .toList();
     }
 
-    /// An object, or a folder: what keys have in common up to a slash.
+    /// An object or a directory, which is a common key prefix up to a slash.
     ///
-    /// @param name its key without that of the folder that contains it, and without a slash
-    /// @param bytes 0 for a folder
+    /// @param name its key relative to the parent directory, without a slash
+    /// @param bytes 0 for a directory
     public record Entry(String name, long bytes, boolean isFolder) {}
 
-    /// Returns the objects and folders in a folder, sorted by key.
+    /// Returns the objects and subdirectories in a directory, sorted by key.
     ///
     /// @param folder empty, or ending with a slash
-    /// @param beginning how their names begin
+    /// @param beginning prefix of their names
     /// @param most maximum number; the store is not asked for more
     public List<Entry> entries(String folder, String beginning, int most) throws IOException {
         return tell(
@@ -314,7 +315,7 @@ public final class Bucket implements Closeable {
                                         request.bucket(name)
                                                 .prefix(folder + beginning)
                                                 .delimiter("/")
-                                                // The folder itself may be an object too.
+                                                // The directory itself may be an object too.
                                                 .maxKeys(Math.min(most, PAGE - 1) + 1))
                                 .stream()
                                 .flatMap(page -> entries(page, folder.length()))
@@ -323,7 +324,7 @@ public final class Bucket implements Closeable {
                                 .toList());
     }
 
-    /// @param start length of the folder, with which all keys begin
+    /// @param start length of the directory prefix that all keys share
     private static Stream<Entry> entries(ListObjectsV2Response page, int start) {
         Stream<Entry> folders =
                 page.commonPrefixes().stream()
@@ -335,13 +336,12 @@ public final class Bucket implements Closeable {
         return Stream.concat(folders, objects).sorted(Comparator.comparing(Entry::name));
     }
 
-    /// Returns the content of an object. If the connection breaks, reading goes on over another
-    /// one.
+    /// Returns the content of an object. If the connection breaks, reading resumes on a new one.
     public InputStream open(String key) throws IOException {
         return openFrom(key, 0);
     }
 
-    /// Returns the content of an object behind this many bytes, which must be fewer than it has.
+    /// Returns the content of an object from this offset, which must be less than its size.
     public InputStream openFrom(String key, long from) throws IOException {
         return new ObjectInput(
                 this + "/" + key,
@@ -386,13 +386,13 @@ public final class Bucket implements Closeable {
                                 request -> request.bucket(name).key(key), RequestBody.empty()));
     }
 
-    /// Lets the store copy an object. The copy appears completely or not at all.
+    /// Copies an object within the store. The copy appears completely or not at all.
     ///
-    /// A failure is not waited out, because some stores answer every copy with a server error, or
-    /// take longer than the timeout.
+    /// This does not wait for an outage to end, because some stores respond to every copy with a
+    /// server error, or exceed the timeout.
     ///
     /// @param bytes the size that the copy must have
-    /// @return false if the copy fails, as on S3 above 5 GB, or has another size
+    /// @return false if the copy fails, as on S3 above 5 GB, or has a different size
     public boolean copy(String from, String to, long bytes) throws IOException {
         try {
             attempt(
@@ -471,8 +471,8 @@ public final class Bucket implements Closeable {
                             .uploadId(upload)
                             .multipartUpload(all -> all.parts(parts)));
         } catch (NoSuchUploadException e) {
-            // An earlier attempt succeeded and its answer was lost. Callers that must be sure read
-            // the object back.
+            // An earlier attempt succeeded and its response was lost. Callers that must be sure
+            // read the object back.
             if (!exists(key)) {
                 throw e;
             }
@@ -480,7 +480,7 @@ public final class Bucket implements Closeable {
         return true;
     }
 
-    /// Deletes the uploaded parts, which would take up invisible space.
+    /// Deletes the uploaded parts, which would take up space without being listed.
     private void abort(String key, String upload, IOException why) {
         try {
             client.abortMultipartUpload(request -> request.bucket(name).key(key).uploadId(upload));

@@ -17,7 +17,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
-/// A part of a file. Can be read several times, since interrupted uploads are repeated.
+/// A part of a file. Can be read several times, since interrupted uploads are retried.
 record FilePart(Path file, long from, long bytes) implements ContentStreamProvider {
     @Override
     public InputStream newStream() {
@@ -30,7 +30,7 @@ record FilePart(Path file, long from, long bytes) implements ContentStreamProvid
         }
     }
 
-    /// Returns the MD5 of this part in the form of the header Content-MD5.
+    /// Returns the MD5 of this part in the format of the Content-MD5 header.
     String md5() throws IOException {
         try (InputStream in = newStream();
                 var out =

@@ -10,14 +10,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// The content of an object. If the connection breaks, reading goes on over another one, behind the
-/// last byte that has arrived.
+/// The content of an object. If the connection breaks, reading resumes on a new one, after the last
+/// byte received.
 final class ObjectInput extends InputStream {
-    /// Maximum number of new connections in a row that bring nothing.
+    /// Maximum number of consecutive reconnects that deliver no data.
     private static final int TRIES = 5;
 
     interface Request {
-        /// Returns the content behind this many bytes.
+        /// Returns the content from this offset.
         ///
         /// @param version ETag that the object must have; null for any
         ResponseInputStream<GetObjectResponse> open(long at, @Nullable String version)
@@ -33,7 +33,7 @@ final class ObjectInput extends InputStream {
     private int failures;
 
     /// @param object its location, for error messages
-    /// @param from number of bytes to leave out
+    /// @param from number of bytes to skip
     ObjectInput(String object, long from, Request request) throws IOException {
         this.object = object;
         this.request = request;
@@ -72,7 +72,7 @@ final class ObjectInput extends InputStream {
         return -1;
     }
 
-    /// @param why what has happened to the present connection
+    /// @param why the failure of the current connection
     private void reconnect(Exception why) throws IOException {
         in.abort();
         Exception last = why;
@@ -91,7 +91,7 @@ final class ObjectInput extends InputStream {
                 last);
     }
 
-    /// Closes the connection. Without that, closing would first read the rest of the object.
+    /// Aborts the connection. Otherwise closing would first read the rest of the object.
     @Override
     public void close() throws IOException {
         if (at < end) {

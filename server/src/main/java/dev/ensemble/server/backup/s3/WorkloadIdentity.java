@@ -8,7 +8,8 @@ import software.amazon.awssdk.core.SdkSystemSetting;
 import java.io.IOException;
 
 /// Credentials of the role that Amazon EKS gives to a pod's service account. The variables are
-/// those of all AWS SDKs. The role of the machine is never used, so no metadata address is asked.
+/// those of all AWS SDKs. The role of the machine is never used, so the instance metadata service
+/// is never queried.
 final class WorkloadIdentity {
     private WorkloadIdentity() {}
 
@@ -21,13 +22,13 @@ final class WorkloadIdentity {
                 && has(SdkSystemSetting.AWS_ROLE_ARN);
     }
 
-    /// Returns the credentials, which renew themselves.
+    /// Returns the credentials, which refresh automatically.
     ///
-    /// @param region region of the bucket, whose token service is asked
+    /// @param region region of the bucket, whose token service is used
     /// @throws IOException if this process has no such identity
     static AwsCredentialsProvider credentials(String region) throws IOException {
         if (hasWebIdentity()) {
-            // Without a region the SDK would ask the machine's metadata address for one.
+            // Without a region the SDK would query the instance metadata service for one.
             if (!has(SdkSystemSetting.AWS_REGION)) {
                 System.setProperty(SdkSystemSetting.AWS_REGION.property(), region);
             }

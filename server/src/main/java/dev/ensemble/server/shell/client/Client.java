@@ -39,7 +39,6 @@ import javax.security.sasl.SaslException;
 /// Thread-safe. Has two threads, one for reading and one for pings. Listeners are called on the
 /// reading one.
 public final class Client implements AutoCloseable {
-    /// State of the session.
     public enum State {
         CONNECTING,
         CONNECTED,
@@ -108,8 +107,8 @@ public final class Client implements AutoCloseable {
     /// @param tls null: plaintext
     /// @param readOnly whether a member without a quorum is accepted, if it serves reads
     /// @param sasl the login on each new connection; null for none
-    /// @param requiresSasl whether the session ends if there is no ticket, or the server ignores
-    ///   the login. A rejected login always ends it
+    /// @param requiresSasl whether the session fails if there is no ticket, or the server ignores
+    ///     the login. A rejected login always fails it
     public record Options(
             @Nullable TlsDialer tls,
             boolean readOnly,
@@ -151,7 +150,7 @@ public final class Client implements AutoCloseable {
 
     /// Waits until the client is connected.
     ///
-    /// @throws IOException if the session has ended, or the time is over
+    /// @throws IOException on timeout, or if the session is no longer usable
     public synchronized void awaitConnected(long millis) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         while (state == State.CONNECTING) {
@@ -166,7 +165,7 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    /// Waits until the state changes or the time is over. May return early.
+    /// Waits until the state changes or the timeout expires. May return early.
     @SuppressWarnings("WaitNotInLoop") // Each caller checks its condition again.
     private synchronized void pause(long millis) {
         try {
@@ -177,10 +176,11 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    /// Sends a request on the present connection.
+    /// Sends a request on the current connection.
     ///
-    /// Callers limit the requests in flight to some thousands. While this method waits for the
-    /// server to read, no answer is read, and a server with too many unread answers stops reading.
+    /// Callers limit the requests in flight to a few thousand. While this method waits for the
+    /// server to read, no response is read, and a server with too many unread responses stops
+    /// reading.
     ///
     /// @return the response; fails with an [IOException] if the connection is lost first
     public synchronized CompletableFuture<Response> send(Request request) {
@@ -218,7 +218,7 @@ public final class Client implements AutoCloseable {
 
     /// Authenticates the session, on this connection and on later ones.
     ///
-    /// @return the response; after a refusal the client has lost its session
+    /// @return the response; after a rejection the client has lost its session
     public Response authenticate(String scheme, byte[] auth) throws IOException {
         var request = new Request.Auth(0, scheme, auth);
         var answer = new CompletableFuture<Response>();
@@ -257,8 +257,8 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    /// Sends closeSession. The server closes the connection after its answer, which is no failure
-    /// then.
+    /// Sends closeSession. The server closes the connection after its response, which is then not a
+    /// failure.
     private synchronized CompletableFuture<Response> sendLast() {
         closing = true;
         return send(new Request.CloseSession());
@@ -357,7 +357,7 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    /// Ends the session, as ZooKeeper's client does: retries could lock the account.
+    /// Gives up the session, as ZooKeeper's client does: retries could lock the account.
     private synchronized void loginFailed(SaslException e) {
         if (!isOver()) {
             loginProblem = e.getMessage();
@@ -399,7 +399,8 @@ public final class Client implements AutoCloseable {
         return connection;
     }
 
-    /// Asks the KDC before the handshake, so that its delay or refusal costs no session.
+    /// Contacts the KDC before the handshake, so that a delay or rejection there does not cost a
+    /// session.
     private @Nullable LoginExchange beginLogin(InetSocketAddress address) throws IOException {
         SaslLogin sasl = options.sasl();
         if (sasl == null) {
@@ -432,8 +433,7 @@ public final class Client implements AutoCloseable {
 
     private synchronized void connected(Socket connection) throws IOException {
         socket = connection;
-        // The client pings at every third of the timeout, so an answer must arrive within two
-        // thirds.
+        // The client pings every third of the timeout, so a response must arrive within two thirds.
         connection.setSoTimeout(timeoutMillis * 2 / 3);
         for (Request.Auth auth : auths) {
             write(AUTH_XID, auth);
@@ -479,7 +479,7 @@ public final class Client implements AutoCloseable {
             authAnswer = null;
             waiting.complete(new Response(header.zxid(), header.err(), new Reply.Empty()));
         } else if (header.err() != Code.OK.number()) {
-            // A new connection has refused the credentials that an earlier one accepted.
+            // A new connection has rejected the credentials that an earlier one accepted.
             change(State.AUTH_FAILED);
         }
     }

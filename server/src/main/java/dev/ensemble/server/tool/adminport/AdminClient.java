@@ -52,7 +52,7 @@ public final class AdminClient {
     }
 
     /// @param tls null for HTTP
-    /// @param authorization gives the value of that header
+    /// @param authorization supplies the value of that header
     static AdminClient ofUrl(URI root, @Nullable TlsDialer tls, Supplier<String> authorization) {
         int port = root.getPort() < 0 ? DEFAULT_PORT : root.getPort();
         Route route =
@@ -98,7 +98,7 @@ public final class AdminClient {
 
     /// Returns a path with a query string.
     ///
-    /// @param parameters names and values in turns; a parameter whose value is null is left out
+    /// @param parameters alternating names and values; a parameter whose value is null is omitted
     public static String target(String path, @Nullable Object... parameters) {
         var pairs = new ArrayList<String>();
         for (int i = 0; i < parameters.length; i += 2) {
@@ -162,7 +162,7 @@ public final class AdminClient {
             try {
                 return route.send(method, target, body);
             } catch (IOException e) {
-                // A request that changes something is repeated only if it was certainly not sent.
+                // A request that changes something is retried only if it was certainly not sent.
                 if (!method.equals("GET") && !(e.getCause() instanceof ConnectException)) {
                     throw e;
                 }

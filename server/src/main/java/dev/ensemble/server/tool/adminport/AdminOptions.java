@@ -115,7 +115,7 @@ public final class AdminOptions {
 
     /// Makes the command use this admin port, in place of the options that select one.
     ///
-    /// @param token asked before each request
+    /// @param token called before each request
     public void connectTo(URI root, Supplier<String> token) {
         given = AdminClient.ofUrl(root, null, () -> "Bearer " + token.get());
     }

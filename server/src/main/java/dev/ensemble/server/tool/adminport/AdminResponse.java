@@ -30,11 +30,12 @@ import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLException;
 
-/// The response of a member's admin port. Written directly over a socket: Java's HTTP client
-/// insists on the host name in the certificate, which is another one when connecting to localhost.
+/// The response of a member's admin port. The request is written directly to a socket: Java's HTTP
+/// client insists on the host name in the certificate, which does not match when connecting to
+/// localhost.
 ///
 /// @param status HTTP status
-/// @param body everything after the headers, until the connection ends
+/// @param body everything after the headers, until the connection is closed
 /// @param length of the body; -1 if the headers do not state it
 /// @param socket the connection, closed with this response
 public record AdminResponse(int status, InputStream body, int length, Socket socket)
@@ -50,8 +51,8 @@ public record AdminResponse(int status, InputStream body, int length, Socket soc
     /// Sends a request to the member on this host.
     ///
     /// @param config configuration file of that member
-    /// @param silence how long the member may send nothing
-    /// @throws InvalidConfig if the member has no port for this, by its file
+    /// @param silence read timeout
+    /// @throws InvalidConfig if the member's file configures no port for this
     public static AdminResponse fromLocalMember(
             Path config, String method, String path, Duration silence)
             throws InvalidConfig, TlsFailure, IOException {
@@ -209,7 +210,7 @@ public record AdminResponse(int status, InputStream body, int length, Socket soc
         return Json.parse(type, text(Integer.MAX_VALUE));
     }
 
-    /// Returns the beginning of the body as text. It does not wait for the end of the connection,
+    /// Returns the beginning of the body as text. It does not wait for the connection to close,
     /// which a port forward may report late.
     String text(int maxBytes) throws IOException {
         int wanted = length < 0 ? maxBytes : Math.min(length, maxBytes);

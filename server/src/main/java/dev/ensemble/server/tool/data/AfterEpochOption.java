@@ -9,7 +9,8 @@ import picocli.CommandLine.Option;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
-/// The option `--after-epoch` of commands that continue from old data in an epoch from the clock.
+/// The option `--after-epoch` of commands that continue from old data in an epoch derived from the
+/// clock.
 final class AfterEpochOption {
     /// Difference between clocks that is not worth a warning.
     static final int TOLERATED_SKEW_SECONDS = 60;

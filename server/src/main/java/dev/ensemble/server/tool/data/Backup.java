@@ -256,8 +256,8 @@ public final class Backup implements Callable<Integer> {
         }
     }
 
-    /// Asks the members in turn until one provides a backup. All may refuse at first, since the
-    /// operator tells one of them only after this process has started.
+    /// Asks the members in turn until one provides a backup. All may reject the request at first,
+    /// since the operator notifies one of them only after this process has started.
     private static void downloadFromAny(Members members, Path part)
             throws IOException, InterruptedException {
         for (URI each : members.from) {
@@ -290,7 +290,7 @@ public final class Backup implements Callable<Integer> {
         }
     }
 
-    /// Returns why this member gave no backup; null if the backup is complete.
+    /// Returns why this member provided no backup; null if the backup is complete.
     private static @Nullable String tryDownload(URI root, String secret, Path part)
             throws HeapTooSmallException {
         try (AdminResponse answer =

@@ -23,8 +23,8 @@ final class BackupLocationOptions {
     /// Returns the location of a backup.
     ///
     /// @param place path or `s3://` address
-    /// @param scratch folder for temporary files; null: the system's temporary folder
-    /// @throws IllegalArgumentException if the address or an option is not valid
+    /// @param scratch directory for temporary files; null: the system's temporary directory
+    /// @throws IllegalArgumentException if the address or an option is invalid
     /// @throws IOException if the credentials cannot be read
     BackupLocation location(String place, @Nullable Path scratch) throws IOException {
         if (!place.startsWith("s3:")) {

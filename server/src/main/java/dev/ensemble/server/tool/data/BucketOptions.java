@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 
-/// Command-line options for the access to a bucket.
+/// Command-line options for access to a bucket.
 final class BucketOptions {
     @Option(
             names = "--s3-endpoint",
@@ -47,10 +47,8 @@ final class BucketOptions {
                             + " it.")
     private @Nullable Path credentials;
 
-    /// Returns the bucket.
-    ///
     /// @param place the `s3://` address, for error messages
-    /// @throws IllegalArgumentException if an option is not valid
+    /// @throws IllegalArgumentException if an option is invalid
     /// @throws IOException if the credentials cannot be read
     Bucket open(String name, String place) throws IOException {
         if (endpoint != null

@@ -140,7 +140,7 @@ public final class Clone implements Callable<Integer> {
         return new DiskCopy(filesOf(Path.of(parts.getFirst())), filesOf(Path.of(parts.getLast())));
     }
 
-    /// Accepts a dataDir, and the directory within it that has the member's files.
+    /// Accepts either a dataDir or the directory within it that has the member's files.
     private static Path filesOf(Path directory) {
         Path inner = directory.resolve("data");
         return Files.isDirectory(inner) ? inner : directory;

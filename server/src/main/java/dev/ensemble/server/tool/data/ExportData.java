@@ -43,7 +43,6 @@ public final class ExportData implements Runnable {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: zookeeper");
     }
 
-    /// `ensemble export zookeeper`.
     @Command(
             name = "zookeeper",
             description = {

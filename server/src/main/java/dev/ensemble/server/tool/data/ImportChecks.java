@@ -98,7 +98,7 @@ final class ImportChecks {
         }
     }
 
-    /// Rejects an import of old copies while ZooKeeper's files on this host have more.
+    /// Rejects an import of old copies if ZooKeeper's files on this host are newer.
     static void requireLocalNotNewer(Config config, ZooKeeperDataDir newest, boolean dryRun)
             throws IOException {
         ZooKeeperDataDir local = dryRun ? null : local(config);
@@ -113,8 +113,8 @@ final class ImportChecks {
         }
     }
 
-    /// Returns null without readable local files. Corrupt ones are a reason to import another
-    /// server.
+    /// Returns null if there are no readable local files. Corrupt ones are a reason to import
+    /// another server's files.
     private static @Nullable ZooKeeperDataDir local(Config config) throws IOException {
         try {
             return sharesDirectories(config)

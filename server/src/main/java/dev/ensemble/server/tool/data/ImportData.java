@@ -42,7 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 
-/// `ensemble import`: creates a member's data folder from the data of another product.
+/// `ensemble import`: creates a member's data directory from the data of another product.
 @Command(
         name = "import",
         description =
@@ -63,7 +63,6 @@ public final class ImportData implements Runnable {
         end
     }
 
-    /// `ensemble import zookeeper`.
     @Command(
             name = "zookeeper",
             description = {
@@ -186,8 +185,8 @@ public final class ImportData implements Runnable {
                                     + loaded.myid()
                                     + " by the host that the other files have");
                 }
-                // The members need equal data, so the sessions cannot belong to this one on each
-                // host.
+                // The members need identical data, so the sessions cannot belong to the local
+                // member on each host.
                 int owner = allMembers ? Collections.min(declared.voters()) : loaded.myid();
                 if (!dryRun) {
                     ImportChecks.requireStopped(loaded);

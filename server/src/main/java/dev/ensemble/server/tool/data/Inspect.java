@@ -28,10 +28,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 
-/// `ensemble inspect`: shows the content of a member's data folder, also if it is damaged and the
-/// member does not start.
+/// `ensemble inspect`: shows the content of a member's data directory, even if it is corrupt and
+/// the member does not start.
 ///
-/// Read-only. Exits with 1 if something is damaged.
+/// Read-only. Exits with 1 if anything is corrupt.
 @Command(
         name = "inspect",
         description = "Shows what data directories and backups contain, and changes nothing.",

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.security.SecureRandom;
 
-/// The data folder of a member before its first start, which `ensemble restore` and `ensemble
+/// The data directory of a member before its first start, which `ensemble restore` and `ensemble
 /// import` fill.
 ///
-/// @param ensembleId the id of the member's configuration, or another one if it has none
+/// @param ensembleId the id in the member's configuration, or another one if it has none
 /// @param together whether all members of the configuration begin with the same data
 record NewDataFolder(Config config, String ensembleId, boolean together) {
     static NewDataFolder of(Config config) {
@@ -24,8 +24,8 @@ record NewDataFolder(Config config, String ensembleId, boolean together) {
                 false);
     }
 
-    /// Returns the folder of one of several members that all begin with this tree. They need the
-    /// same ensemble id, so it is made from the tree.
+    /// Returns the directory of one of several members that all begin with this tree. They need the
+    /// same ensemble id, so it is derived from the tree.
     static NewDataFolder together(Config config, Tree tree) {
         String declared = config.membership().declared().id();
         return new NewDataFolder(
@@ -36,9 +36,9 @@ record NewDataFolder(Config config, String ensembleId, boolean together) {
 
     /// Writes the data. Durable when this returns.
     ///
-    /// @param afterEpoch an epoch that clients may have seen; the data get a later one
-    /// @param recovery id of the quorum-loss recovery that this is a part of; null if it is none
-    /// @param keepsSessions whether the sessions in the data go on
+    /// @param afterEpoch an epoch that clients may have seen; the data gets a later one
+    /// @param recovery id of the quorum-loss recovery that this is a part of; null if there is none
+    /// @param keepsSessions whether the sessions in the data are preserved
     BackupRestore.Outcome fill(
             Tree tree, long afterEpoch, @Nullable String recovery, boolean keepsSessions)
             throws IOException {

@@ -31,7 +31,7 @@ import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
-/// `ensemble restore`: creates a member's data folder from a backup, before its first start.
+/// `ensemble restore`: creates a member's data directory from a backup, before its first start.
 @Command(
         name = "restore",
         description = {

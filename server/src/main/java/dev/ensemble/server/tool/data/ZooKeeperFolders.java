@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The argument `DIR` of the commands that read the data of ZooKeeper servers: a folder on this
+/// The argument `DIR` of the commands that read the data of ZooKeeper servers: a directory on this
 /// host, or `s3://BUCKET/PREFIX`. Keeps the buckets open until it is closed.
 final class ZooKeeperFolders implements AutoCloseable {
     private static final String S3 = "s3://";
@@ -30,7 +30,7 @@ final class ZooKeeperFolders implements AutoCloseable {
     }
 
     /// @param folders the `dataDir`, or `dataDir:dataLogDir`
-    /// @throws IllegalArgumentException if an address or an option for the bucket is not valid
+    /// @throws IllegalArgumentException if an address or an option for the bucket is invalid
     ZooKeeperDataDir open(String folders) throws IOException {
         if (folders.startsWith(S3)) {
             int log = folders.indexOf(File.pathSeparator + S3);

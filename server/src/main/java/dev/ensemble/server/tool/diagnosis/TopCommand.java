@@ -112,8 +112,8 @@ public final class TopCommand implements AdminCommand {
         };
     }
 
-    /// Redraws until the process is ended. No mode of the terminal is changed, so there is nothing
-    /// to restore after Ctrl-C, and the last picture stays on the screen.
+    /// Redraws until the process is terminated. No terminal mode is changed, so there is nothing to
+    /// restore after Ctrl-C, and the last frame stays on the screen.
     private void refresh(AdminClient client, String target, List<String> first)
             throws InvalidConfig, TlsFailure, IOException {
         try {
@@ -136,7 +136,7 @@ public final class TopCommand implements AdminCommand {
 
     private record Size(int rows, int columns) {}
 
-    /// Returns the size of the terminal; zeros where there is no `stty`. JLine could tell it too,
+    /// Returns the size of the terminal; zeros where there is no `stty`. JLine could report it too,
     /// but rewrites the terminal's settings when the process exits.
     private static Size screenSize() {
         var stty =
@@ -154,8 +154,8 @@ public final class TopCommand implements AdminCommand {
         return new Size(0, 0);
     }
 
-    /// Returns what replaces the screen with these lines. Rows of tables are cut off at its edge,
-    /// and sentences wrap. The last line stays free for the prompt.
+    /// Returns the output that replaces the screen with these lines. Table rows are truncated at
+    /// its edge, and sentences wrap. The last line stays free for the prompt.
     ///
     /// @param width 0 if it is unknown, like `height`
     static String frame(List<String> lines, int width, int height) {

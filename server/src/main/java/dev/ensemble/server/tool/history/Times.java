@@ -25,7 +25,7 @@ final class Times {
 
     private Times() {}
 
-    /// Adds the zone to a local time. A time of day means the last one that has passed. The member
+    /// Adds the zone to a local time. A time of day means its most recent occurrence. The member
     /// parses everything else.
     static @Nullable String withZone(@Nullable String point, ZonedDateTime now) {
         if (point == null) {

@@ -123,7 +123,7 @@ public final class UndoCommand implements AdminCommand {
                 .put("cursor", cursor);
     }
 
-    /// The id of the first part counts, so that everything changed since then is skipped.
+    /// Keeps the id of the first part, so that everything changed since then is skipped.
     private static HistoryJson.Plan merge(HistoryJson.Plan first, HistoryJson.Plan rest) {
         HistoryJson.Counts a = first.counts();
         HistoryJson.Counts b = rest.counts();

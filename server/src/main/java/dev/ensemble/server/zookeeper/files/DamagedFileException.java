@@ -2,13 +2,13 @@ package dev.ensemble.server.zookeeper.files;
 
 import java.io.IOException;
 
-/// A file of ZooKeeper is damaged or of an unknown kind. The message names the file, the offset and
+/// A ZooKeeper file is corrupt or of an unknown kind. The message names the file, the offset and
 /// the problem.
 public final class DamagedFileException extends IOException {
     private static final long serialVersionUID = 1;
 
     /// @param file path of the file
-    /// @param offset position of the first wrong byte, in a compressed file after decompression
+    /// @param offset position of the first wrong byte; for a compressed file, after decompression
     public DamagedFileException(String file, long offset, String reason) {
         super(file + ": corrupt at offset " + offset + ": " + reason);
     }

@@ -3,13 +3,13 @@ package dev.ensemble.server.zookeeper.files;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// A file in a [DataFolder]. Its text is its location, for people.
+/// A file in a [DataFolder]. Its string form is its location, for messages.
 public interface DataFile {
     String name();
 
     /// Returns the size in bytes.
     long size() throws IOException;
 
-    /// Returns the content behind this many bytes.
+    /// Returns the content from this offset.
     InputStream open(long from) throws IOException;
 }

@@ -5,20 +5,21 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 
-/// A folder of a ZooKeeper server, on a disk or in a bucket. Read-only. Its text is its location,
-/// for people.
+/// A directory of a ZooKeeper server, on a disk or in a bucket. Read-only. Its string form is its
+/// location, for messages.
 public interface DataFolder {
-    /// Returns the folder of this name in this one; null if there is none.
+    /// Returns the subdirectory with this name; null if there is none.
     @Nullable DataFolder folder(String name) throws IOException;
 
-    /// Returns the files in this folder whose names begin like this, in any order.
+    /// Returns the files in this directory whose names have this prefix, in any order.
     List<DataFile> files(String beginning) throws IOException;
 
-    /// Returns the names of the first files and folders in this one; none if it does not exist.
+    /// Returns the names of the first files and subdirectories; none if this directory does not
+    /// exist.
     ///
     /// @param most maximum number
     List<String> names(int most) throws IOException;
 
-    /// Returns the folder that contains this one; null at the top.
+    /// Returns the parent directory; null at the top.
     @Nullable DataFolder parent();
 }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A folder on a disk of this host.
+/// A directory on a disk of this host.
 record DiskFolder(Path path) implements DataFolder {
     private record DiskFile(Path path) implements DataFile {
         @Override

@@ -10,9 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Estimates the size of ZooKeeper's data that no longer fit into the heap, so that an error can
-/// name the heap that they need. Only large znodes are remembered; a deleted small one counts as
-/// average.
+/// Estimates the size of the ZooKeeper data that does not fit into the heap, so that an error can
+/// name the required heap. Only large znodes are remembered; a deleted small one counts as average.
 final class ExcessZnodes {
     private static final int LARGE_BYTES = 16 << 10;
 

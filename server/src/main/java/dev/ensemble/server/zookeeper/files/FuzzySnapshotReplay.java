@@ -26,7 +26,7 @@ import java.util.Map;
 /// ZooKeeper). After the last transaction of that time the tree is exactly the one of the server.
 /// If transactions are missing, [#orphans] shows it.
 public final class FuzzySnapshotReplay {
-    /// Scheme of the placeholder for an ACL that is missing in the snapshot. It permits nothing.
+    /// Scheme of the placeholder for an ACL that is missing from the snapshot. It permits nothing.
     private static final String MISSING = "missing";
 
     private Tree.Loader tree;
@@ -54,8 +54,8 @@ public final class FuzzySnapshotReplay {
         this.maxBytes = Long.MAX_VALUE;
     }
 
-    /// Fails if anything was left out of the tree for lack of heap. Later transactions are never
-    /// left out.
+    /// Fails if anything was omitted from the tree for lack of heap. Later transactions are never
+    /// omitted.
     ///
     /// @param heap the one that was passed to the constructor
     public void requireLoaded(HeapCheck heap) throws HeapTooSmallException {
@@ -139,7 +139,7 @@ public final class FuzzySnapshotReplay {
         }
     }
 
-    /// @throws IllegalArgumentException if it creates a znode that is not possible
+    /// @throws IllegalArgumentException if it creates an invalid znode
     public void apply(ZooKeeperTxn txn) {
         ExcessZnodes leftOut = excess();
         if (leftOut == null) {
@@ -225,9 +225,7 @@ public final class FuzzySnapshotReplay {
         }
     }
 
-    /// Closes a session and deletes its ephemerals.
-    ///
-    /// {@return the number of deleted ephemerals}
+    /// Closes a session and deletes its ephemerals. Returns the number of deleted ephemerals.
     int endSession(long session, long zxid) {
         sessions.remove(session);
         orphans.values().removeIf(owner -> owner == session);

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /// The complete state of one ZooKeeper server, built from a snapshot and the log after it.
 ///
-/// Missing data cause a [MissingDataException], or a note if the user accepts missing data.
+/// Missing data causes a [MissingDataException], or a note if the user accepts missing data.
 final class ImportedHistory {
     private final FuzzySnapshotReplay replay;
     private final boolean acceptsMissing;
@@ -21,7 +21,7 @@ final class ImportedHistory {
     private @Nullable Long digest;
 
     /// @param last the zxid up to which `replay` is complete
-    /// @param acceptsMissing whether to go on if data are missing
+    /// @param acceptsMissing whether to continue if data is missing
     ImportedHistory(FuzzySnapshotReplay replay, long last, boolean acceptsMissing) {
         this.replay = replay;
         this.last = last;
@@ -54,7 +54,7 @@ final class ImportedHistory {
         notes.add(what);
     }
 
-    /// Applies the next transaction, unless the snapshot contains it for certain.
+    /// Applies the next transaction, unless the snapshot is known to contain it.
     void apply(String file, byte[] bytes, long offset) throws IOException {
         long zxid = ByteBuffer.wrap(bytes).getLong(ZooKeeperTxn.ZXID_AT);
         if (zxid <= last) {

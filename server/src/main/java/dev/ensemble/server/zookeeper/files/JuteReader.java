@@ -59,7 +59,7 @@ public final class JuteReader {
         return file;
     }
 
-    /// Returns a reader of a part that this one has read.
+    /// Returns a reader for bytes that this one has read.
     JuteReader part(byte @Nullable [] bytes, long offset) {
         return new JuteReader(file, bytes == null ? new byte[0] : bytes, offset);
     }

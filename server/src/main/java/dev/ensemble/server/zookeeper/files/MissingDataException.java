@@ -2,7 +2,7 @@ package dev.ensemble.server.zookeeper.files;
 
 import java.io.IOException;
 
-/// The files of a server are undamaged, but some that belong to them are missing.
+/// The files of a server are intact, but some are missing.
 public class MissingDataException extends IOException {
     private static final long serialVersionUID = 1;
 

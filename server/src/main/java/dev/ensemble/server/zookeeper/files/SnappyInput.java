@@ -85,7 +85,7 @@ final class SnappyInput extends InputStream {
         return true;
     }
 
-    /// @throws ArrayIndexOutOfBoundsException if the block is damaged
+    /// @throws ArrayIndexOutOfBoundsException if the block is corrupt
     private static byte[] unpack(byte[] packed) throws ZipException {
         int from = 0;
         long length = 0;

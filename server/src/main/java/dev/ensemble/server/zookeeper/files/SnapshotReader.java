@@ -32,7 +32,7 @@ public final class SnapshotReader {
     private final FuzzySnapshotReplay replay;
     private final Map<Long, List<Acl>> acls = new HashMap<>();
 
-    /// Counts the znodes; null if nobody asks for the digest.
+    /// Sums up the znodes; null if the digest is not needed.
     private final @Nullable TreeDigest digest;
 
     private SnapshotReader(JuteReader in, FuzzySnapshotReplay into, @Nullable TreeDigest digest) {
@@ -44,7 +44,7 @@ public final class SnapshotReader {
     /// Reads a snapshot.
     ///
     /// @return the highest zxid of which the file may contain some change
-    /// @throws DamagedFileException if the file is damaged
+    /// @throws DamagedFileException if the file is corrupt
     static long read(DataFile from, FuzzySnapshotReplay into, ProgressListener progress)
             throws IOException {
         String file = from.toString();
@@ -74,10 +74,10 @@ public final class SnapshotReader {
         return Math.max(highest, readTrailers());
     }
 
-    /// Reads the sessions, ACLs and znodes that a leader sends to an observer. They are the same as
-    /// in a file, without what is before and after them.
+    /// Reads the sessions, ACLs and znodes that a leader sends to an observer. The format is that
+    /// of a file without header and trailers.
     ///
-    /// @param digest gets all znodes
+    /// @param digest receives all znodes
     public static void readState(
             JuteReader in, FuzzySnapshotReplay into, TreeDigest digest, ProgressListener progress)
             throws IOException {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// snapshot.
 public record StartBlocker(Path dataDir, Path dataLogDir) {
     /// ZooKeeper 3.6 and later open the first one and print its name. Earlier versions ignore a
-    /// name with a suffix. [ZooKeeperDataDir] takes neither for a log, in any release: the second
+    /// name with a suffix. [ZooKeeperDataDir] treats neither as a log, in any release: the second
     /// one has 17 digits.
     private static final List<String> NAMES =
             List.of("log.7ffffffffffffffe.migrated-to-ensemble", "log.07fffffffffffffff");
@@ -48,12 +48,12 @@ public record StartBlocker(Path dataDir, Path dataLogDir) {
         return directories().stream().flatMap(each -> NAMES.stream().map(each::resolve)).toList();
     }
 
-    /// Returns whether the server was blocked, even if some of the files are gone since.
+    /// Returns whether the server was blocked, even if some of the files have since been deleted.
     public boolean isBlocked() throws IOException {
         return files().stream().anyMatch(Files::exists) || hasNotice();
     }
 
-    /// Blocks the server, or completes that. Durable when this returns.
+    /// Blocks the server, or completes a partial block. Durable when this returns.
     public void block() throws IOException {
         for (Path directory : directories()) {
             if (Files.notExists(directory)) {
@@ -69,7 +69,7 @@ public record StartBlocker(Path dataDir, Path dataLogDir) {
         }
     }
 
-    /// Also puts a notice into `currentEpoch`, which a server of an ensemble cannot parse then.
+    /// Also puts a notice into `currentEpoch`, which a server of an ensemble then cannot parse.
     /// Earlier releases recognize a live migration by it.
     public void addNotice() throws IOException {
         AtomicFile.write(epochFile(), epoch() + NOTICE, "rw-r--r--");

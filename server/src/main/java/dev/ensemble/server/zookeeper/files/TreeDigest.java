@@ -13,7 +13,7 @@ import java.util.zip.CRC32;
 /// The tree digest of ZooKeeper 3.6 and later (`DigestCalculator`, version 2): the sum of one
 /// number for each znode. ACLs are not part of it.
 ///
-/// Leaves out all znodes below `/zookeeper`, since servers differ there.
+/// Omits all znodes below `/zookeeper`, since servers differ there.
 public final class TreeDigest {
     public static final int VERSION = 2;
 
@@ -53,13 +53,13 @@ public final class TreeDigest {
         return sums(tree).utf8();
     }
 
-    /// Returns the digest of the newer tree minus the one of the older. Takes time in proportion to
+    /// Returns the digest of the newer tree minus that of the older. Takes time in proportion to
     /// the number of znodes that differ.
     public static long difference(Tree older, Tree newer) {
         return new Sums(0, 0, 0).advance(older, newer).utf8();
     }
 
-    /// Returns the digest of those znodes that another tree lacks or has in another form.
+    /// Returns the digest of those znodes that are missing or different in another tree.
     private static Sums ofChanged(@Nullable Tree other, Tree tree) {
         var digest = new TreeDigest();
         tree.diff(

@@ -19,7 +19,7 @@ public final class TxnLogReader {
     private static final int FRAME_BYTES = 12;
     private static final byte END_MARK = 0x42;
 
-    /// How many bytes after a damaged transaction are searched for an undamaged one.
+    /// How many bytes after a corrupt transaction are searched for an intact one.
     private static final int SEARCHED_BYTES = 128 << 20;
 
     /// Receives the transactions in order.
@@ -39,7 +39,7 @@ public final class TxnLogReader {
 
     private TxnLogReader() {}
 
-    /// @throws DamagedFileException if a transaction is damaged and good ones follow it
+    /// @throws DamagedFileException if a transaction is corrupt and intact ones follow it
     static End read(DataFile log, Sink sink) throws IOException {
         String file = log.toString();
         try (InputStream in = new BufferedInputStream(log.open(0), 1 << 16)) {
@@ -84,7 +84,7 @@ public final class TxnLogReader {
         }
     }
 
-    /// Returns the bytes of a transaction; null if it is incomplete or damaged.
+    /// Returns the bytes of a transaction; null if it is incomplete or corrupt.
     private static byte @Nullable [] txn(InputStream in, byte[] frame, long left)
             throws IOException {
         if (frame.length < FRAME_BYTES) {
@@ -116,11 +116,11 @@ public final class TxnLogReader {
         return true;
     }
 
-    /// Tells the end of a log from damage: no valid transaction follows the end.
+    /// Distinguishes the end of a log from corruption: no valid transaction follows the end.
     ///
     /// @param at where the next transaction should begin
     /// @return the length of an incomplete last write: the bytes from there up to the last one that
-    ///   is not zero
+    ///     is not zero
     private static long findEnd(DataFile log, long at) throws IOException {
         byte[] rest;
         try (InputStream in = log.open(Math.min(at, log.size()))) {

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The data folders of one ZooKeeper server, which must be stopped. Read-only.
+/// The data directories of one ZooKeeper server, which must be stopped. Read-only.
 public final class ZooKeeperDataDir {
     private static final String VERSION_FOLDER = "version-2";
     private static final Pattern SNAPSHOT =
@@ -70,11 +70,11 @@ public final class ZooKeeperDataDir {
 
     /// Lists the files on this host, and reads the newest log to find the last zxid.
     ///
-    /// @param dataDir as in the server's `zoo.cfg`, or the folder `version-2` itself
+    /// @param dataDir as in the server's `zoo.cfg`, or the directory `version-2` itself
     /// @param dataLogDir the same as `dataDir` if the server has no separate one
-    /// @throws DamagedFileException if that log is damaged
-    /// @throws FileNotFoundException if there are no data of ZooKeeper, or no log where a separate
-    ///   folder has it
+    /// @throws DamagedFileException if that log is corrupt
+    /// @throws FileNotFoundException if there is no ZooKeeper data, or a separate log directory has
+    ///     no log
     public static ZooKeeperDataDir open(Path dataDir, Path dataLogDir) throws IOException {
         return open(new DiskFolder(dataDir), new DiskFolder(dataLogDir));
     }
@@ -88,7 +88,7 @@ public final class ZooKeeperDataDir {
                         .isEmpty();
     }
 
-    /// Does the same for folders anywhere.
+    /// Opens directories on this host or in a bucket.
     public static ZooKeeperDataDir open(DataFolder dataDir, DataFolder dataLogDir)
             throws IOException {
         DataFolder data = versionFolder(dataDir);
@@ -118,8 +118,8 @@ public final class ZooKeeperDataDir {
         return new ZooKeeperDataDir(dataDir, snapshots, logs, accepted, current, last);
     }
 
-    /// Returns the names in a folder, which may show that its data are in another one below. If it
-    /// is empty or missing, the names in the nearest folder above that has any.
+    /// Returns the names in a directory, which may show that its data is in a subdirectory. If it
+    /// is empty or missing, returns the names in the nearest ancestor that has any.
     private static String content(DataFolder folder) throws IOException {
         List<String> names = folder.names(MAX_LISTED);
         if (!names.isEmpty()) {
@@ -129,7 +129,7 @@ public final class ZooKeeperDataDir {
             try {
                 names = above.names(MAX_LISTED);
             } catch (IOException _) {
-                break; // Nobody has given the right to list this folder.
+                break; // No permission to list this directory.
             }
             if (!names.isEmpty()) {
                 return "there is nothing, and %s contains %s"
@@ -185,7 +185,7 @@ public final class ZooKeeperDataDir {
                 .thenComparingLong(ZooKeeperDataDir::lastZxid);
     }
 
-    /// Returns the data folder as passed to [#open].
+    /// Returns the data directory as passed to [#open].
     public DataFolder folder() {
         return folder;
     }
@@ -305,11 +305,11 @@ public final class ZooKeeperDataDir {
                 });
     }
 
-    /// Reads the newest undamaged snapshot and the log after it.
+    /// Reads the newest intact snapshot and the log after it.
     ///
-    /// @param acceptsMissing whether to go on without files that are missing
+    /// @param acceptsMissing whether to continue if files are missing
     /// @param upTo later transactions are ignored
-    /// @throws DamagedFileException if a necessary file is damaged
+    /// @throws DamagedFileException if a required file is corrupt
     /// @throws MissingDataException if files are missing, unless `acceptsMissing`
     ImportedHistory read(
             HashKey key,

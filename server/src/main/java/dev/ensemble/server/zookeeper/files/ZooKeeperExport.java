@@ -27,19 +27,19 @@ import java.util.stream.Stream;
 ///
 /// @param snapshot the snapshot file
 /// @param zxid the snapshot's zxid. Its epoch is later than any that clients have seen from
-///   Ensemble
-/// @param sessions number of sessions that go on
-/// @param endedSessions number of sessions that end, since ZooKeeper would not accept their
-///   passwords
+///     Ensemble
+/// @param sessions number of sessions that are preserved
+/// @param endedSessions number of sessions that are closed, since ZooKeeper would not accept their
+///     passwords
 /// @param containers number of container znodes, which only ZooKeeper 3.5 and later understands
 /// @param ttlNodes number of TTL nodes, which are lost unless the server has
-///   `zookeeper.extendedTypesEnabled=true`
+///     `zookeeper.extendedTypesEnabled=true`
 public record ZooKeeperExport(
         Path snapshot, long zxid, int sessions, int endedSessions, int containers, int ttlNodes) {
     private static final String VERSION_FOLDER = "version-2";
 
-    /// @param folder must not exist, or hold no data of ZooKeeper
-    /// @throws FileAlreadyExistsException if it holds data of ZooKeeper
+    /// @param folder need not exist, and must hold no ZooKeeper data
+    /// @throws FileAlreadyExistsException if it holds ZooKeeper data
     public static ZooKeeperExport write(Tree tree, Path folder, ProgressListener progress)
             throws IOException {
         long epoch = Zxid.epochAfterDataLoss(Zxid.epoch(tree.zxid()), System.currentTimeMillis());

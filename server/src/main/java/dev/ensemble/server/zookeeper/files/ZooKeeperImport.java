@@ -19,9 +19,9 @@ import java.util.TreeMap;
 /// The data of ZooKeeper servers as an Ensemble tree, with the same zxids, sessions and ephemerals.
 ///
 /// @param tree the tree after the last transaction
-/// @param from the server whose data these are
+/// @param from the server that the data comes from
 /// @param afterEpoch Ensemble must begin with a later epoch than this one. Clients have seen this
-///   epoch, or new sessions in it could get the id of an imported one
+///     epoch, or new sessions in it could get the id of an imported one
 /// @param notes notes for the user: what was ignored or dropped, and why
 public record ZooKeeperImport(
         Tree tree, ZooKeeperDataDir from, long afterEpoch, List<String> notes) {
@@ -40,8 +40,8 @@ public record ZooKeeperImport(
     private static final int MAX_LISTED = 3;
 
     /// @param owner myid of the member that owns the sessions until their clients connect
-    /// @param keepsSessions whether the sessions go on
-    /// @param acceptsMissing whether to go on if files are missing
+    /// @param keepsSessions whether the sessions are preserved
+    /// @param acceptsMissing whether to continue if files are missing
     /// @param heap limits the size of the tree
     public record Options(
             int owner, boolean keepsSessions, boolean acceptsMissing, HeapCheck heap) {
@@ -53,7 +53,7 @@ public record ZooKeeperImport(
     /// Reads the server with the newest data: the one that ZooKeeper would elect as leader if these
     /// servers were started.
     ///
-    /// @throws DamagedFileException if a necessary file is damaged
+    /// @throws DamagedFileException if a required file is corrupt
     /// @throws MissingDataException if files are missing and the options do not accept that
     public static ZooKeeperImport read(
             List<ZooKeeperDataDir> servers, HashKey key, Options options, ProgressListener progress)
@@ -102,10 +102,10 @@ public record ZooKeeperImport(
     /// A tree with everything that a member needs. The fields are those of [ZooKeeperImport].
     public record Completed(Tree tree, long afterEpoch, List<String> notes) {}
 
-    /// Completes the tree of a mirror, once it has ended.
+    /// Completes the tree of a mirror, once mirroring has stopped.
     ///
     /// @param mirrored the tree with its sessions
-    /// @param epoch highest epoch of which the mirrored ensemble has told
+    /// @param epoch highest epoch that the mirrored ensemble has reported
     /// @param owner myid of the member that owns the sessions until their clients connect
     public static Completed complete(Tree mirrored, long epoch, int owner) {
         var replay = new FuzzySnapshotReplay(new Tree.Loader(mirrored));
@@ -118,7 +118,7 @@ public record ZooKeeperImport(
                     Math.max(epoch, Zxid.epoch(mirrored.zxid())),
                     new Options(owner, true, true));
         } catch (MissingDataException e) {
-            throw new IllegalStateException(e); // Missing data are accepted.
+            throw new IllegalStateException(e); // Missing data is accepted.
         }
     }
 
@@ -169,9 +169,9 @@ public record ZooKeeperImport(
                         + " are missing in the snapshot: only the superuser can use these znodes");
     }
 
-    /// Compares the digests and only notes a difference. ZooKeeper also goes on with a tree of
-    /// another digest and logs that: some versions count a parent's changes differently when they
-    /// apply a transaction a second time.
+    /// Compares the digests, and only adds a note if they differ. ZooKeeper also logs a digest
+    /// mismatch and continues: some versions count a parent's changes differently when they apply a
+    /// transaction a second time.
     private static void checkDigest(Tree tree, ImportedHistory history) {
         Long expected = history.digest();
         if (expected != null) {

@@ -14,7 +14,8 @@ import java.util.List;
 /// A transaction in the form in which ZooKeeper servers log it.
 ///
 /// @param session session of the client that requested it
-/// @param cxid number of the request in its session; 0 if the ensemble made the transaction itself
+/// @param cxid number of the request in its session; 0 if the ensemble generated the transaction
+///     itself
 /// @param digest digest of the whole tree after it, see [TreeDigest]; null before ZooKeeper 3.6
 public record ZooKeeperTxn(
         long session, int cxid, long zxid, long timeMillis, Change change, @Nullable Long digest) {
@@ -44,10 +45,10 @@ public record ZooKeeperTxn(
     /// A check inside a multi that succeeded.
     public record Check(String path) implements Change {}
 
-    /// A refused request. It only uses up a zxid.
+    /// A rejected request. It only uses up a zxid.
     public record Refused(Code code) implements Change {}
 
-    /// A refused multi.
+    /// A rejected multi.
     ///
     /// @param codes as in [dev.ensemble.server.model.Txn.RefusedMulti]
     public record RefusedMulti(List<Code> codes) implements Change {}
@@ -170,7 +171,7 @@ public record ZooKeeperTxn(
         }
     }
 
-    /// If one part is an error, the whole multi was refused.
+    /// If one part is an error, the whole multi was rejected.
     private static Change multi(JuteReader in, long session) throws IOException {
         int count = in.readInt();
         var parts = new ArrayList<Change>();

@@ -3,7 +3,7 @@ package dev.ensemble.server.zookeeper.quorum;
 import java.io.IOException;
 
 /// The ensemble at the other end is not the one that was mirrored before, or has lost confirmed
-/// transactions. A person must decide which data are right.
+/// transactions. An administrator must decide which data is correct.
 public final class LostHistoryException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -13,7 +13,6 @@ public final class LostHistoryException extends IOException {
         this(message, false);
     }
 
-    /// @param isEarlierLeader see [#isEarlierLeader]
     LostHistoryException(String message, boolean isEarlierLeader) {
         super(message);
         this.isEarlierLeader = isEarlierLeader;

@@ -8,7 +8,7 @@ public enum MirrorDigest {
     EQUAL,
     DIFFERENT;
 
-    /// Returns the name for people and JSON.
+    /// Returns the name for messages and JSON.
     public String text() {
         return switch (this) {
             case UNKNOWN -> "unknown";

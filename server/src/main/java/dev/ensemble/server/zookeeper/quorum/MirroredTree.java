@@ -37,13 +37,13 @@ final class MirroredTree {
 
     private Tree tree;
 
-    /// Digest of `tree`. It is always carried on, since its first computation takes a pass over all
-    /// znodes, and the leader does not wait that long for an answer to its heartbeat.
+    /// Digest of `tree`. It is always updated incrementally, since computing it from scratch takes
+    /// a pass over all znodes, and the leader does not wait that long for a reply to its heartbeat.
     private TreeDigest.Sums sum;
 
     private MirrorDigest digest;
 
-    /// @param from what was mirrored before
+    /// @param from the previously mirrored state
     /// @param owner myid of the member that owns the sessions until their clients connect
     MirroredTree(ObserverLink.Mirrored from, int owner) {
         this(null, from.tree(), from.sum(), from.digest(), owner);
@@ -77,7 +77,7 @@ final class MirroredTree {
 
     private static void putSession(Tree.Loader tree, long id, int timeoutMillis, int owner) {
         // Ids of servers before 3.4.6 may look like the owner of a TTL node (ZOOKEEPER-1622). Such
-        // sessions end with the mirror.
+        // sessions do not outlive the mirror.
         if (Owner.isSession(id)) {
             tree.accept(
                     new StateChange.PutSession(
@@ -100,18 +100,18 @@ final class MirroredTree {
         copy = null;
     }
 
-    /// Returns everything that the next connection begins with.
+    /// Returns the state that the next connection begins with.
     ///
     /// @param epoch of the leader
     ObserverLink.Mirrored mirrored(long epoch) {
         return new ObserverLink.Mirrored(tree, epoch, sum, digest);
     }
 
-    /// Applies a transaction, unless the tree contains it for certain.
+    /// Applies a transaction, unless the tree is known to contain it.
     ///
-    /// @return the transaction with its result; null if it was contained, or may have been
+    /// @return the transaction with its result; null if the tree contained it, or may have
     /// @throws OutOfStepException if transactions before it are missing, or if the tree differs
-    ///   afterwards and a new copy may help
+    ///     afterwards and a new copy may help
     @Nullable MirroredTxn apply(String link, byte[] bytes, long offset) throws IOException {
         ZooKeeperTxn txn = ZooKeeperTxn.read(link, bytes, offset);
         long last = tree.zxid();
@@ -181,7 +181,7 @@ final class MirroredTree {
         }
     }
 
-    /// @param isExact whether the tree must be equal to the one of the leader
+    /// @param isExact whether the tree must be equal to the leader's
     private void compare(Tree before, ZooKeeperTxn txn, boolean isExact) throws OutOfStepException {
         Long expected = txn.digest();
         sum = sum.advance(before, tree);

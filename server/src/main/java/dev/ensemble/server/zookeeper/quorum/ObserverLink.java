@@ -30,19 +30,20 @@ import java.util.Deque;
 import java.util.List;
 
 /// One connection to the leader of a running ZooKeeper ensemble, 3.4 to 3.9, which sends its
-/// transactions as to an observer of its own (`Learner.syncWithLeader` in ZooKeeper).
+/// transactions as to one of its own observers (`Learner.syncWithLeader` in ZooKeeper).
 ///
-/// The ensemble must not notice the observer, so the link says only what cannot count there:
+/// The observer must not affect the ensemble, so the link sends nothing that could count there:
 ///
-/// - Its server id is no server's, and as last epoch it names one that the ensemble itself has
-///   named: `Leader.getEpochToPropose` raises the ensemble's epoch above any higher one.
-/// - ACKEPOCH carries the epoch -1, which is no promise.
-/// - It acks the beginning of an epoch only. ZooKeeper 3.4 counts the ack of a transaction towards
+/// - Its server id belongs to no server, and as its last epoch it reports one that the ensemble
+///   itself has reported: `Leader.getEpochToPropose` raises the ensemble's epoch above any higher
+///   one.
+/// - ACKEPOCH carries the epoch -1, which is not a promise.
+/// - It acks only the beginning of an epoch. ZooKeeper 3.4 counts the ack of a transaction towards
 ///   its commit, whoever sends it.
 ///
 /// Before UPTODATE the leader may not be established, so nothing that it has sent is certain.
 ///
-/// One thread calls [#follow]. Any thread may send requests of clients once the mirror is in sync.
+/// One thread calls [#follow]. Any thread may send client requests once the mirror is in sync.
 public final class ObserverLink {
     /// Server ids of ZooKeeper are at most 255.
     private static final long FIRST_SERVER_ID = 1_000_000;
@@ -56,12 +57,12 @@ public final class ObserverLink {
 
     /// The committed state of the mirrored ensemble, as far as it is known for certain.
     ///
-    /// @param tree with its sessions. Its zxid is the one of the last transaction
-    /// @param epoch highest epoch of which the ensemble has told; 0 if it has told none
+    /// @param tree with its sessions. Its zxid is that of the last transaction
+    /// @param epoch highest epoch that the ensemble has reported; 0 if none
     /// @param sum digest of the tree, as ZooKeeper computes it
     /// @param digest result of the last comparison
     public record Mirrored(Tree tree, long epoch, TreeDigest.Sums sum, MirrorDigest digest) {
-        /// Returns the beginning of a mirror with a stored tree. Takes a pass over all znodes.
+        /// Returns the initial state of a mirror with a stored tree. Takes a pass over all znodes.
         public static Mirrored of(Tree stored) {
             return new Mirrored(
                     stored,
@@ -71,7 +72,7 @@ public final class ObserverLink {
         }
     }
 
-    /// Receives the progress. Called by the thread that follows.
+    /// Receives the progress. Called on the thread that follows the leader.
     public interface Listener {
         /// The leader sends a snapshot.
         ///
@@ -81,13 +82,13 @@ public final class ObserverLink {
         /// A snapshot has arrived, and is not in use yet.
         default void copied(long treeBytes) throws HeapTooSmallException {}
 
-        /// The mirror is in sync with a leader, and this is certain now.
+        /// The mirror is in sync with a leader, and this state is certain.
         ///
         /// @param since all transactions since the last call, or since the beginning of the link;
-        ///   null if a snapshot has replaced the tree
+        ///     null if a snapshot has replaced the tree
         void advanced(Mirrored now, @Nullable List<MirroredTxn> since);
 
-        /// The leader has answered [ObserverRequest#revalidate]. Answers come in the order of the
+        /// The leader has answered [ObserverRequest#revalidate]. Responses come in the order of the
         /// requests.
         void revalidated(boolean exists);
 
@@ -112,11 +113,12 @@ public final class ObserverLink {
     /// Members of the ensemble as text; empty before ZooKeeper 3.5.
     private volatile String configuration = "";
 
-    /// Proposals without a commit yet. The leader may send outstanding ones before UPTODATE. Those
-    /// come again once they are committed.
+    /// Proposals without a commit yet. The leader may send outstanding ones before UPTODATE, and
+    /// sends those again once they are committed.
     private final Deque<Pending> proposals = new ArrayDeque<>();
 
-    /// Known transactions up to this one have to come again, see [#checkTruncation]; 0 for none.
+    /// The leader must resend the known transactions up to this one, see [#checkTruncation]; 0 for
+    /// none.
     private long repeatsUpTo;
 
     /// @param name of the connection, for error messages
@@ -136,13 +138,14 @@ public final class ObserverLink {
         this.listener = listener;
     }
 
-    /// Follows the leader until the connection ends.
+    /// Follows the leader until the connection is closed.
     ///
     /// @param from what is certain from earlier connections
-    /// @param copiesAll whether to ask for a snapshot although transactions may be enough
+    /// @param copiesAll whether to request a snapshot although transactions may be enough
     /// @throws EOFException if the leader has closed the connection
-    /// @throws OutOfStepException if the leader's transactions do not fit
-    /// @throws LostHistoryException if the mirror must not go on without a decision
+    /// @throws OutOfStepException if the leader's transactions do not match the tree
+    /// @throws LostHistoryException if the mirror must not continue without an administrator's
+    ///     decision
     public void follow(Mirrored from, boolean copiesAll) throws IOException {
         long last = copiesAll ? Zxid.NONE : from.tree().zxid();
         long epoch = introduce(QuorumPacket.OBSERVERINFO, FIRST_SERVER_ID + myid, from, last);
@@ -169,7 +172,7 @@ public final class ObserverLink {
                 }
                 case QuorumPacket.REVALIDATE -> listener.revalidated(isConfirmed(packet));
                 case QuorumPacket.SYNC -> listener.synced();
-                default -> {} // Nothing for an observer.
+                default -> {} // Irrelevant to an observer.
             }
         }
     }
@@ -183,7 +186,7 @@ public final class ObserverLink {
         }
     }
 
-    /// Returns whether the answer says that the session exists. Its id comes first.
+    /// Returns whether the response confirms that the session exists. The session's id comes first.
     private boolean isConfirmed(QuorumPacket packet) throws IOException {
         byte[] data = packet.data();
         if (data == null || data.length != Long.BYTES + 1) {
@@ -192,17 +195,17 @@ public final class ObserverLink {
         return data[Long.BYTES] != 0;
     }
 
-    /// Returns whether the ensemble runs ZooKeeper 3.4, which knows fewer requests.
+    /// Returns whether the ensemble runs ZooKeeper 3.4, which supports fewer requests.
     public boolean isBefore35() {
         return configuration.isEmpty();
     }
 
-    /// Returns the lines `server.N` of the ensemble; empty before ZooKeeper 3.5.
+    /// Returns the ensemble's `server.N` lines; empty before ZooKeeper 3.5.
     public String configuration() {
         return configuration;
     }
 
-    /// Sends requests of clients. Waits while the leader does not read.
+    /// Sends client requests. Blocks while the leader does not read.
     public synchronized void send(List<ObserverRequest> requests) throws IOException {
         for (ObserverRequest request : requests) {
             request.packet().write(out);
@@ -216,15 +219,16 @@ public final class ObserverLink {
     /// @param since the transactions that the mirror lacked
     public record Proposed(Mirrored last, List<MirroredTxn> since) {}
 
-    /// Takes everything that the leader has proposed, committed or not, and ends the link.
+    /// Fetches everything that the leader has proposed, committed or not. The link is finished
+    /// afterwards.
     ///
     /// This is for a leader that can commit nothing more, since too many of its followers have
-    /// ended. Whatever they have acked was proposed before, so nothing that any client was told of
+    /// stopped. Whatever they have acked was proposed before, so nothing that any client has seen
     /// is missing. A leader sends proposals without a commit only to a follower, so the link
     /// introduces itself as one. It acks nothing.
     ///
-    /// @param from what is mirrored from the same leader
-    /// @throws IOException also if the leader has ended, or is another one
+    /// @param from the state mirrored from the same leader
+    /// @throws IOException also if the leader has stopped or changed
     public Proposed takeProposed(Mirrored from) throws IOException {
         long last = from.tree().zxid();
         long epoch = introduce(QuorumPacket.FOLLOWERINFO, 2 * FIRST_SERVER_ID + myid, from, last);
@@ -282,9 +286,9 @@ public final class ObserverLink {
         return new Proposed(tree.mirrored(from.epoch()), since);
     }
 
-    /// Begins a connection. {@return the epoch of the leader}
+    /// Performs the handshake. Returns the epoch of the leader.
     ///
-    /// @param serverId no server's id
+    /// @param serverId an id that no server has
     /// @param last the last transaction that the leader need not send
     private long introduce(int type, long serverId, Mirrored from, long last) throws IOException {
         send(type, Zxid.of(from.epoch(), 0), info(serverId));
@@ -314,11 +318,11 @@ public final class ObserverLink {
                 .array();
     }
 
-    /// Reads how the leader begins the synchronisation.
+    /// Reads how the leader begins the synchronization.
     ///
-    /// @param last the zxid that the leader was told
+    /// @param last the zxid that was reported to the leader
     /// @param epoch of the leader
-    /// @param mayCopy whether a snapshot may replace what is mirrored
+    /// @param mayCopy whether a snapshot may replace the mirrored tree
     private MirroredTree begin(Mirrored from, long last, long epoch, boolean mayCopy)
             throws IOException {
         QuorumPacket first = read();
@@ -398,7 +402,7 @@ public final class ObserverLink {
         return MirroredTree.of(replay, digest.value(), zxid, myid);
     }
 
-    /// Takes what the leader sends up to UPTODATE.
+    /// Processes what the leader sends up to UPTODATE.
     ///
     /// @return the applied transactions; incomplete after a snapshot
     private List<MirroredTxn> sync(MirroredTree tree, long epoch) throws IOException {
@@ -427,7 +431,7 @@ public final class ObserverLink {
                     send(QuorumPacket.ACK, Zxid.of(epoch, 0), null);
                     return applied;
                 }
-                // An answer to a heartbeat would be taken for the ack that the leader awaits.
+                // A reply to a heartbeat would be mistaken for the ack that the leader awaits.
                 case QuorumPacket.PING -> {}
                 default -> throw unexpected(packet);
             }

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 /// A message that an observer sends to its leader on behalf of a client (`Learner.request` in
 /// ZooKeeper).
 ///
-/// A write is encoded anew, never copied from the client: a leader trusts its observers, and a
+/// A write is re-encoded, never copied from the client: a leader trusts its observers, and a
 /// truncated request or an unknown opcode stops it.
 public final class ObserverRequest {
     private static final int SYNC = 9;
@@ -75,8 +75,8 @@ public final class ObserverRequest {
         return request(session, 0, CREATE_SESSION, List.of(), out -> out.writeInt(timeoutMillis));
     }
 
-    /// Gives a session to this observer if it exists. The leader answers at once, after everything
-    /// that it has sent before.
+    /// Assigns a session to this observer if the session exists. The leader replies at once, after
+    /// everything that it has sent before.
     public static ObserverRequest revalidate(long session, int timeoutMillis) {
         return new ObserverRequest(
                 new QuorumPacket(
@@ -88,7 +88,7 @@ public final class ObserverRequest {
                         })));
     }
 
-    /// Asks for an answer that follows everything proposed by now.
+    /// Requests a reply that follows everything proposed so far.
     public static ObserverRequest sync(long session, int cxid) {
         return request(session, cxid, SYNC, List.of(), _ -> {});
     }
@@ -109,7 +109,7 @@ public final class ObserverRequest {
                         })));
     }
 
-    /// Returns why a leader must not get this request; null if it may.
+    /// Returns why this request must not be sent to a leader; null if it may be.
     ///
     /// @param isBefore35 whether the ensemble runs ZooKeeper 3.4
     public static @Nullable Code refusal(Request.Write write, boolean isBefore35) {
@@ -169,8 +169,8 @@ public final class ObserverRequest {
                 out -> RequestWriter.FORWARDING.write(out, plain));
     }
 
-    /// Replaces create2, which ZooKeeper 3.4 lacks. It differs only in its reply, which is made
-    /// here.
+    /// Replaces create2, which ZooKeeper 3.4 lacks. It differs only in its reply, which the mirror
+    /// builds itself.
     private static Request.Write withoutCreate2(Request.Write write) {
         return switch (write) {
             case Request.Create c when c.op() == CreateOp.CREATE2 ->

@@ -2,8 +2,8 @@ package dev.ensemble.server.zookeeper.quorum;
 
 import java.io.IOException;
 
-/// The transactions from a leader do not fit the mirrored tree. The next connection asks for them
-/// again. If that fails at the same place, the mirror needs a new copy of everything.
+/// The transactions from a leader do not match the mirrored tree. The next connection requests them
+/// again. If that fails at the same position, the mirror needs a new full copy.
 public final class OutOfStepException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -105,7 +105,7 @@ final class BucketTest {
     @Test
     void aChangedObjectIsNotContinued() throws IOException {
         bucket.upload(file, "a/b");
-        // Before the download begins, which the sockets' buffers could take whole.
+        // Before the download begins, since the socket buffers could hold all of it.
         store.relay().cutDownloads(1, PART / 2);
         try (InputStream in = bucket.open("a/b")) {
             assertTrue(in.read() >= 0);

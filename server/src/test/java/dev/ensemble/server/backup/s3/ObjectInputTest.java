@@ -12,7 +12,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 
-/// An object whose store stops to answer in the middle of it.
+/// An object whose store stops responding in the middle of it.
 final class ObjectInputTest {
     @Test
     void theErrorSaysOnceHowFarItWasRead() throws IOException {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Relay implements AutoCloseable {
     private static final int PIECE_BYTES = 16 << 10;
 
-    /// Smaller pieces are headers and short answers, which are never changed.
+    /// Smaller chunks are headers and short responses, which are never changed.
     private static final int LARGE_BYTES = 4 << 10;
 
     /// Connections in one direction that will be cut.
@@ -60,10 +60,10 @@ public final class Relay implements AutoCloseable {
         uploads.set(times, afterBytes);
     }
 
-    /// Ends the next connections that download more than this.
+    /// Closes the next connections that download more than this.
     ///
     /// @param times number of connections
-    /// @param afterBytes bytes that pass before the end
+    /// @param afterBytes bytes that pass before the close
     public void cutDownloads(int times, long afterBytes) {
         downloads.set(times, afterBytes);
     }
@@ -73,7 +73,7 @@ public final class Relay implements AutoCloseable {
         diesAfterBytes = bytes;
     }
 
-    /// Answers requests whose head contains this text with an error, in place of the store.
+    /// Responds with an error, in place of the store, to requests whose head contains this text.
     void reject(String text, int status) {
         rejectedStatus = status;
         rejectedText = text;
@@ -88,12 +88,12 @@ public final class Relay implements AutoCloseable {
         isDead = false;
     }
 
-    /// Changes one byte in each of the next large pieces that go to the store.
+    /// Changes one byte in each of the next large chunks that go to the store.
     public void flipUploads(int times) {
         flipsOut.set(times);
     }
 
-    /// Changes one byte in each of the next large pieces that come from the store.
+    /// Changes one byte in each of the next large chunks that come from the store.
     public void flipDownloads(int times) {
         flipsBack.set(times);
     }
@@ -144,7 +144,7 @@ public final class Relay implements AutoCloseable {
                     isDead = true;
                 }
                 if (isDead || (sent > cuts.afterBytes.get() && take(cuts.left))) {
-                    from.setSoLinger(true, 0); // A reset, not an end.
+                    from.setSoLinger(true, 0); // A reset, not an orderly close.
                     break;
                 }
                 if (count > LARGE_BYTES && sent > count && take(flips)) {

@@ -44,9 +44,7 @@ public final class S3Server {
         return URI.create("http://127.0.0.1:" + relay.port());
     }
 
-    /// Writes valid credentials into a folder.
-    ///
-    /// @return that folder
+    /// Writes valid credentials into a directory, and returns that directory.
     public static Path credentials(Path folder) throws IOException {
         Files.writeString(folder.resolve(Bucket.ACCESS_KEY), ID + "\n");
         Files.writeString(folder.resolve(Bucket.SECRET_KEY), KEY);

@@ -25,9 +25,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// A bucket is reached with the role of a pod's service account. The test sets Amazon's system
-/// properties in place of the environment variables, and plays the services that give credentials
-/// and the store.
+/// A bucket is accessed with the role of a pod's service account. The test sets Amazon's system
+/// properties in place of the environment variables, and fakes the credential services and the
+/// store.
 @Isolated("system properties")
 @Timeout(600)
 final class WorkloadIdentityTest {

@@ -62,7 +62,7 @@ final class KerberosMigrationIT {
         }
     }
 
-    /// @param flags of the servers' JVMs, beside the JAAS file
+    /// @param flags of the servers' JVMs, in addition to the JAAS file
     private ZooKeeperProcesses startServers(String lines, String jaas, String... flags)
             throws Exception {
         var servers = closedLater(new ZooKeeperProcesses(directory, 2));

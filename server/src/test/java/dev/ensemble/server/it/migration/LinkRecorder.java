@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionException;
 /// Records what the leader of a real ZooKeeper ensemble sends to a mirror, for
 /// `src/test/resources/zookeeper/VERSION`; see the README there.
 ///
-/// Arguments: version, class path of the servers, and the folder for the recordings.
+/// Arguments: version, class path of the servers, and the directory for the recordings.
 final class LinkRecorder {
     private final ZooKeeperProcesses servers;
     private volatile ObserverLink.Mirrored mirrored =

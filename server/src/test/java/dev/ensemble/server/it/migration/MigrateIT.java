@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
-/// `ensemble migrate` replaces real ZooKeeper servers under load and goes back, without losing a
+/// `ensemble migrate` replaces real ZooKeeper servers under load and rolls back, without losing a
 /// write or a session.
 @Timeout(1800)
 @EnabledOnOs(OS.LINUX) // The command finds the running ZooKeeper in /proc.
@@ -103,7 +103,7 @@ final class MigrateIT {
         }
     }
 
-    /// Starts the first ZooKeeper server on a free port, as after a reboot that it wins.
+    /// Starts the first ZooKeeper server on a free port, as if it started first after a reboot.
     private void assertCannotStart(ZooKeeperProcesses servers) throws Exception {
         Path other = folder.resolve("other-port.cfg");
         Files.writeString(

@@ -29,8 +29,8 @@ final class MigratingHost implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile boolean hasExited;
 
-    /// @param interruptAt beginnings of progress lines. The first host to print one removes it and
-    ///   is interrupted
+    /// @param interruptAt prefixes of progress lines. The first host to print one removes it and is
+    ///     interrupted
     /// @param interrupt sends the signal
     MigratingHost(
             Path config,

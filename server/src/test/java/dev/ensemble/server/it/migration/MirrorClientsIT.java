@@ -120,7 +120,7 @@ final class MirrorClientsIT {
             assertEquals(moved.getSessionId(), moved.exists("/mine", false).getEphemeralOwner());
             try (var direct = connect(servers.connectString(), events);
                     var other = connect(mirror.connectString(), events)) {
-                // Writes of both sides, seen by the other one.
+                // Each side sees the writes of the other.
                 assertArrayEquals(bytes("1"), other.getData("/a", true, null));
                 Stat stat = moved.setData("/a", bytes("2"), 0);
                 assertEquals(1, stat.getVersion());
@@ -136,7 +136,7 @@ final class MirrorClientsIT {
                 requests(other);
                 refusals(other);
 
-                // The end of a session, with its ephemerals.
+                // Closing a session deletes its ephemerals.
                 moved.close();
                 other.sync("/", (_, _, _) -> {}, null);
                 assertNull(other.exists("/mine", false));
@@ -151,7 +151,7 @@ final class MirrorClientsIT {
             last.setData("/a", bytes("4"), -1);
             assertEquals(ZooKeeper.States.CONNECTED, last.getState());
 
-            // And back to a server of ZooKeeper.
+            // And back to a ZooKeeper server.
             ZooKeeper back = resume(servers.connectString(), last, events);
             assertEquals(back.getSessionId(), back.exists("/mine", false).getEphemeralOwner());
             back.close();
@@ -218,7 +218,7 @@ final class MirrorClientsIT {
         return new ProcessBuilder(MemberProcesses.command(command.toArray(String[]::new)));
     }
 
-    /// Waits until the cut asks for the end of a server.
+    /// Waits until the cutover asks for a server to be stopped.
     private static void awaitNextStep(BufferedReader output) throws IOException {
         String line = output.readLine();
         assertTrue(line != null && line.startsWith("Stop "), line);
@@ -269,8 +269,8 @@ final class MirrorClientsIT {
         }
     }
 
-    /// Clients of ZooKeeper go on with the mirror once its servers stop, because their connect
-    /// strings name it too. Then the other members join it.
+    /// Clients of ZooKeeper continue with the mirror once its servers stop, because their connect
+    /// strings include it. Then the other members join it.
     @Test
     void takesOverWhenTheServersStop() throws Exception {
         var writers = new ArrayList<SteadyWriter>();
@@ -346,11 +346,11 @@ final class MirrorClientsIT {
         }
     }
 
-    /// Stops the running servers, each when the cut asks for it, the leader last.
+    /// Stops the running servers, each when the cutover asks for it, the leader last.
     ///
-    /// ZooKeeper's leader gives up within a second without its quorum, and on a busy machine that
-    /// may be before the mirror has asked it. Then the servers are started again and the cut is
-    /// repeated, as the manual says.
+    /// ZooKeeper's leader steps down within a second without its quorum, and on a busy machine that
+    /// may be before the mirror has queried it. Then the servers are restarted and the cutover is
+    /// retried, as the manual describes.
     private static void cutAndStop(
             ZooKeeperProcesses servers,
             List<Integer> running,

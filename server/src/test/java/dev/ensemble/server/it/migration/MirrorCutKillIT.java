@@ -26,9 +26,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/// Kills the mirror, or ZooKeeper's leader, after each step of a cut, and goes on as the manual
-/// says. No acknowledged write and no session is lost, both sides never take writes at the same
-/// time, and the next attempt succeeds.
+/// Kills the mirror, or ZooKeeper's leader, after each step of a cutover, and recovers as the
+/// manual describes. No acknowledged write and no session is lost, the two sides never accept
+/// writes at the same time, and the next attempt succeeds.
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MirrorCutKillIT {
@@ -39,14 +39,14 @@ final class MirrorCutKillIT {
     private static ZooKeeperProcesses servers;
     private static int mirrors;
 
-    /// Steps after which nobody was killed yet.
+    /// Steps that have not been tested with a kill yet.
     private final Deque<CutStep> left = new ArrayDeque<>();
 
     enum Victim {
         MIRROR,
         LEADER;
 
-        /// Returns whether a cut in which this one is killed after a step succeeds.
+        /// Returns whether a cutover succeeds if this victim is killed after a step.
         boolean isDone(CutStep step, boolean serversStop) {
             CutStep first =
                     this == MIRROR
@@ -104,7 +104,7 @@ final class MirrorCutKillIT {
         killAfterEachStep(victim, true);
     }
 
-    /// A mirror is cut until it has become a member. Then the next one begins.
+    /// Attempts cutovers until a mirror has become a member, and then starts the next mirror.
     ///
     /// @param serversStop whether the ZooKeeper servers have clients, and are stopped
     private void killAfterEachStep(Victim victim, boolean serversStop) throws Exception {
@@ -136,7 +136,7 @@ final class MirrorCutKillIT {
         }
     }
 
-    /// Attempts a cut in which the victim is killed after the next step, if there is one left.
+    /// Attempts a cutover in which the victim is killed after the next step, if there is one left.
     ///
     /// @return whether the mirror has become a member
     private boolean cut(MirrorProcess mirror, Victim victim, boolean serversStop) throws Exception {
@@ -165,7 +165,7 @@ final class MirrorCutKillIT {
         return isDone;
     }
 
-    /// Returns the status of the last request. On a busy machine the leader may give up before
+    /// Returns the status of the last request. On a busy machine the leader may step down before
     /// that.
     private int stopServersAndCut(MirrorProcess mirror, int leader) throws InterruptedException {
         int status = 0;

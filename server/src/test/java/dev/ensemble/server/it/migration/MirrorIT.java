@@ -43,14 +43,14 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A mirror of a real ZooKeeper ensemble: equal under load while servers and mirror are killed, and
-/// then in the place of that ensemble.
+/// A mirror of a real ZooKeeper ensemble stays equal to it under load while servers and mirror are
+/// killed, and then replaces it.
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MirrorIT {
     private static final int MIRROR = 1;
 
-    /// Short, since the test waits for the end of sessions that the load has lost.
+    /// Short, since the test waits for sessions that the load has lost to expire.
     private static final int LOAD_SESSION_MILLIS = 30_000;
 
     /// Number of znodes under which the load writes.
@@ -77,7 +77,7 @@ final class MirrorIT {
                         Pause.millis(SteadyWriter.SHORT_PAUSE_MILLIS);
                     }
                 } catch (KeeperException e) {
-                    // The next client goes on.
+                    // The next client continues.
                 } catch (Exception e) {
                     throw new AssertionError(e);
                 }
@@ -108,7 +108,7 @@ final class MirrorIT {
             } catch (KeeperException.NoNodeException
                     | KeeperException.NodeExistsException
                     | KeeperException.NotEmptyException _) {
-                // A refused write is a transaction too.
+                // A rejected write is a transaction too.
             }
         }
 
@@ -119,7 +119,8 @@ final class MirrorIT {
         }
     }
 
-    /// Returns whether no session of the load is left: one whose client lost its server ends late.
+    /// Returns whether no session of the load is left: one whose client lost its server expires
+    /// late.
     private static boolean hasNoEphemerals(ZooKeeper client) throws InterruptedException {
         try {
             for (int i = 0; i < PARENTS; i++) {
@@ -248,7 +249,7 @@ final class MirrorIT {
                 assertFalse(other.getChildren("/", false).contains("mine"));
             }
 
-            // It was only a rehearsal: ZooKeeper lives on, and its writes must not be ignored.
+            // It was only a rehearsal: ZooKeeper keeps running, and its writes must not be ignored.
             mirror.await(
                     "warning about ZooKeeper",
                     () -> {

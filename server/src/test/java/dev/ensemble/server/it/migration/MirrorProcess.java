@@ -21,10 +21,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// A mirror of real ZooKeeper servers in a process of its own. After a step of its cut it can kill
-/// itself, or another process.
+/// A mirror of real ZooKeeper servers in a separate process. After a step of its cutover it can
+/// kill itself, or another process.
 final class MirrorProcess implements AutoCloseable {
-    /// Status of a request that the mirror did not answer, since it has ended.
+    /// Status of a request that the mirror did not answer, since it has exited.
     static final int ENDED = 0;
 
     static final int DONE = 200;
@@ -66,7 +66,7 @@ final class MirrorProcess implements AutoCloseable {
             Main.main(command.toArray(String[]::new));
         }
 
-        /// Called by the thread that cuts, which waits.
+        /// Called on the cutover's thread, which waits meanwhile.
         private static void killIfOrdered(Path killFile, CutStep done) {
             try {
                 if (!Files.exists(killFile)) {
@@ -95,7 +95,7 @@ final class MirrorProcess implements AutoCloseable {
         return configFile.resolveSibling("kill");
     }
 
-    /// Starts the mirror, or continues it.
+    /// Starts or resumes the mirror.
     void start() throws IOException {
         members.startProgram(ID, Program.class, servers.mirrorSources());
     }
@@ -108,12 +108,12 @@ final class MirrorProcess implements AutoCloseable {
         return members.process(ID);
     }
 
-    /// Kills a process as soon as this step of the next cut is done.
+    /// Kills a process as soon as this step of the next cutover is done.
     void killAfter(CutStep step, Process victim) throws IOException {
         Files.writeString(killFile(members.configFile(ID)), step.name() + " " + victim.pid());
     }
 
-    /// Returns whether the kill that was ordered last has not happened.
+    /// Returns whether the last requested kill has not happened yet.
     boolean isKillPending() {
         return Files.exists(killFile(members.configFile(ID)));
     }
@@ -135,12 +135,12 @@ final class MirrorProcess implements AutoCloseable {
                 });
     }
 
-    /// Returns whether the cut is done.
+    /// Returns whether the cutover is done.
     boolean isMember() throws IOException, InterruptedException {
         return members.get(ID, "/v1/mirror").statusCode() == NOT_FOUND;
     }
 
-    /// Returns the status of the answer, or [#ENDED].
+    /// Returns the status of the response, or [#ENDED].
     ///
     /// @param parameters such as `?whenStopped=20`
     int cut(String parameters) throws InterruptedException {
@@ -158,12 +158,12 @@ final class MirrorProcess implements AutoCloseable {
         }
     }
 
-    /// Returns connect string for clients of the mirror.
+    /// Returns the connect string for clients of the mirror.
     String address() {
         return members.connectString();
     }
 
-    /// Returns connect string for clients of a ZooKeeper server that also know the mirror.
+    /// Returns the connect string for clients of a ZooKeeper server that also know the mirror.
     String withServer(int id) {
         return "127.0.0.1:" + servers.clientPort(id) + "," + address();
     }

@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A mirror of real ZooKeeper servers with `sslQuorum=true`: what it says about each certificate
-/// that does not fit, and that it works with those that do.
+/// A mirror of real ZooKeeper servers with `sslQuorum=true`: what it reports about each unsuitable
+/// certificate, and that it works with valid ones.
 ///
 /// ZooKeeper 3.9.5 checks the host names of other servers only with `fips-mode=false`.
 @Timeout(1800)

@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Two applications that use recipes of Curator all the time: a lock, a leader latch, and a cache
-/// of what they write.
+/// Two applications that continuously use Curator recipes: a lock, a leader latch, and a cache of
+/// what they write.
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class RecipesInUse implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 300;
@@ -70,7 +70,7 @@ final class RecipesInUse implements AutoCloseable {
                 new LeaderLatchListener() {
                     @Override
                     public void isLeader() {
-                        // It leads already.
+                        // It already leads.
                     }
 
                     @Override
@@ -94,7 +94,7 @@ final class RecipesInUse implements AutoCloseable {
         return Integer.toString(number).getBytes(StandardCharsets.UTF_8);
     }
 
-    /// Counts on, under the lock.
+    /// Increments the counter under the lock.
     private void count(CuratorFramework client) {
         var lock = new InterProcessMutex(client, "/lock");
         try {
@@ -115,7 +115,7 @@ final class RecipesInUse implements AutoCloseable {
         }
     }
 
-    /// Waits until the lock was taken some times more.
+    /// Waits until the lock has been taken a few more times.
     void awaitTurns() throws InterruptedException {
         int before = turns.get();
         await("turns", () -> turns.get() > before + TURNS || failure != null);
@@ -126,9 +126,9 @@ final class RecipesInUse implements AutoCloseable {
         MemberProcesses.await(what, condition, TIMEOUT_SECONDS, () -> "");
     }
 
-    /// Stops the use and checks that every recipe has kept its promises.
+    /// Stops the applications and checks that every recipe has kept its guarantees.
     ///
-    /// @param mayReconnect whether connections were allowed to end; sessions never are
+    /// @param mayReconnect whether connections may have been lost; sessions never may
     void check(boolean mayReconnect) throws Exception {
         stopped = true;
         for (Thread thread : threads) {

@@ -158,7 +158,7 @@ final class ClientTest {
 
     @Test
     void pendingRequestsFailWithTheConnection() throws Exception {
-        // This server accepts connections and never answers.
+        // This server accepts connections and never responds.
         try (var mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Client client =
                         Client.start(

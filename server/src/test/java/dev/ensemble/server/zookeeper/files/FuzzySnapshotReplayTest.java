@@ -106,7 +106,7 @@ final class FuzzySnapshotReplayTest {
     /// Writes a snapshot as `DataTree.serialize` does: first the ACLs, then each znode with the
     /// children that it has when it is reached.
     ///
-    /// {@return the last transaction of which the snapshot may contain some change}
+    /// Returns the last transaction of which the snapshot may contain some change.
     private int write(int from, FuzzySnapshotReplay replay) {
         var known = new HashSet<>(trees.get(from).acls());
         int now = from;

@@ -14,7 +14,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 
-/// Files and digests of a ZooKeeper server that runs, in any locale.
+/// Files and digests of a running ZooKeeper server, in any locale.
 final class RunningServerTest {
     @Test
     void aLogThatGrowsWhileItIsReadIsNotCorrupt() throws IOException {
@@ -58,7 +58,7 @@ final class RunningServerTest {
         return digest.value();
     }
 
-    /// A JVM without a locale replaces each other character by a question mark.
+    /// A JVM without a locale replaces each non-ASCII character by a question mark.
     @Test
     void acceptsTheDigestOfAServerWithAnAsciiLocale() {
         assertTrue(digest("/gr\u00fc\u00dfe").matches(digest("/gr??e").utf8()));

@@ -23,10 +23,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 
-/// Writes every kind of znode to a real ZooKeeper server, and dumps what the server answers about
+/// Writes every kind of znode to a real ZooKeeper server, and dumps what the server returns for
 /// them.
 ///
-/// As a program it creates the folders in `src/test/resources/zookeeper`; see the README there.
+/// As a program it creates the directories in `src/test/resources/zookeeper`; see the README there.
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 public final class ZooKeeperDataWriter {
     /// The user that the server's `superDigest` must name. Only the superuser may read everything.
@@ -107,7 +107,7 @@ public final class ZooKeeperDataWriter {
                     | KeeperException.NotEmptyException
                     | KeeperException.BadVersionException
                     | KeeperException.NoChildrenForEphemeralsException _) {
-                // Refused writes also appear in the log.
+                // Rejected writes also appear in the log.
             }
         }
     }
@@ -215,7 +215,7 @@ public final class ZooKeeperDataWriter {
         };
     }
 
-    /// Returns a line with everything that the server answers about a znode, by path.
+    /// Returns a line with everything that the server reports about a znode, by path.
     public static SortedMap<String, String> dump(ZooKeeper client) throws Exception {
         var lines = new TreeMap<String, String>();
         var open = new ArrayDeque<String>(List.of("/"));

@@ -51,7 +51,7 @@ final class ZooKeeperExportTest {
         System.clearProperty(TTL_NODES);
     }
 
-    /// Returns the tree that a ZooKeeper server loads from this folder.
+    /// Returns the tree that a ZooKeeper server loads from this directory.
     private static DataTree load(Path dataDir, Map<Long, Integer> sessions) throws IOException {
         var tree = new DataTree();
         var files = new FileTxnSnapLog(dataDir.toFile(), dataDir.toFile());
@@ -113,7 +113,7 @@ final class ZooKeeperExportTest {
                         ZooKeeperImportTest.session(tree).id(),
                         ZooKeeperImportTest.session(tree).timeoutMillis()),
                 sessions);
-        // The way back gives the same tree.
+        // Importing it again gives the same tree.
         Tree back = ZooKeeperImportTest.read(folder).tree();
         assertEquals(ZooKeeperImportTest.dump(tree), ZooKeeperImportTest.dump(back));
         assertEquals(found.getTreeDigest(), TreeDigest.of(back));
@@ -139,7 +139,7 @@ final class ZooKeeperExportTest {
         tree = tree.apply(zxid + 1, header, new Txn.Create("/日本", large, Acl.OPEN, 0)).tree();
         tree = tree.apply(zxid + 2, header, new Txn.Create("/e", null, Acl.OPEN, session)).tree();
         ZooKeeperExport export = ZooKeeperExport.write(tree, folder, (_, _) -> {});
-        // ZooKeeper computes passwords from session ids, so it would refuse this client's password.
+        // ZooKeeper computes passwords from session ids, so it would reject this client's password.
         assertEquals(1, export.endedSessions());
         assertTrue(Zxid.epoch(export.zxid()) > Zxid.epoch(tree.zxid()));
         var sessions = new HashMap<Long, Integer>();

@@ -33,9 +33,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The import contains everything that a real ZooKeeper server answered before it was killed.
+/// The import contains everything that a real ZooKeeper server returned before it was killed.
 ///
-/// The README of the test data says how they were made.
+/// The README of the test data describes how it was created.
 public final class ZooKeeperImportTest {
     private static final Path FOLDERS = Path.of("src/test/resources/zookeeper");
 
@@ -128,7 +128,7 @@ public final class ZooKeeperImportTest {
         assertEquals(1, read.tree().sessionCount());
     }
 
-    /// Returns a copy of the files of 3.9.5, which a test may damage.
+    /// Returns a copy of the files of 3.9.5, which a test may corrupt.
     private Path copy() throws IOException {
         Path files = Files.createDirectories(folder.resolve("version-2"));
         try (Stream<Path> all = Files.list(FOLDERS.resolve("3.9.5/data/version-2"))) {
@@ -154,11 +154,11 @@ public final class ZooKeeperImportTest {
         return Long.parseLong(String.valueOf(file.getFileName()).split("\\.", -1)[1], 16);
     }
 
-    /// Checks that a damaged file either causes an error or a note, or loses nothing.
+    /// Checks that a corrupt file either causes an error or a note, or loses nothing.
     ///
-    /// @param what the damage, for messages
-    /// @param isCut whether the file was cut, since a cut between two transactions looks like the
-    ///   end of the log
+    /// @param what the corruption, for messages
+    /// @param isCut whether the file was truncated, since a truncation between two transactions
+    ///     looks like the end of the log
     private void check(ZooKeeperImport whole, String what, boolean isCut) {
         ZooKeeperImport read;
         try {
@@ -175,7 +175,7 @@ public final class ZooKeeperImportTest {
         }
     }
 
-    /// Damages and cuts the newest file of each kind at many places.
+    /// Corrupts and truncates the newest file of each kind at many offsets.
     @ParameterizedTest
     @ValueSource(strings = {"snapshot", "log"})
     void damageIsAlwaysReported(String kind) throws IOException {
@@ -200,7 +200,7 @@ public final class ZooKeeperImportTest {
     void missingTransactionsAreReported() throws IOException {
         Path files = copy();
         long last = read(folder).tree().zxid();
-        // The newest snapshot is damaged, and the log before it is missing.
+        // The newest snapshot is corrupt, and the log before it is missing.
         Path snapshot = newest(files, "snapshot");
         Files.write(snapshot, Arrays.copyOf(Files.readAllBytes(snapshot), 1000));
         assertEquals(last, read(folder).tree().zxid());

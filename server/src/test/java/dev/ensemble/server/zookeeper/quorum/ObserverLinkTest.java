@@ -34,7 +34,7 @@ import java.util.TreeMap;
 /// Replays what leaders of real ZooKeeper ensembles sent to a mirror, and packets that they send in
 /// rare cases.
 ///
-/// The README of the test data says how the links were recorded.
+/// The README of the test data describes how the links were recorded.
 final class ObserverLinkTest implements ObserverLink.Listener {
     private static final Path FOLDERS = Path.of("src/test/resources/zookeeper");
     private static final int PING = QuorumPacket.PING;
@@ -126,7 +126,7 @@ final class ObserverLinkTest implements ObserverLink.Listener {
     /// Checks that nothing was sent that could count as a vote, a promise or an ack in the mirrored
     /// ensemble.
     ///
-    /// @param known the last epoch that the ensemble had told before
+    /// @param known the last epoch that the ensemble had reported before
     /// @param last the last transaction before
     private void assertHarmless(long known, long last) {
         QuorumPacket info = sent.get(0);
@@ -291,7 +291,8 @@ final class ObserverLinkTest implements ObserverLink.Listener {
         assertEquals(Zxid.of(5, 2), mirrored.tree().zxid());
     }
 
-    /// A leader that has not applied its last transactions yet cuts them off, and sends them again.
+    /// A leader that has not applied its last transactions yet truncates them, and sends them
+    /// again.
     @Test
     void aLeaderMayBeBehindItsObserver() throws IOException {
         mirrorTwo();
@@ -354,7 +355,7 @@ final class ObserverLinkTest implements ObserverLink.Listener {
                 .takeProposed(mirrored);
     }
 
-    /// A follower that has ended may have acked a proposal whose commit nobody has sent yet.
+    /// A follower that has stopped may have acked a proposal whose commit has not been sent yet.
     @Test
     void proposalsWithoutCommitBelongToTheEndOfTheMirror() throws IOException {
         mirrorTwo();

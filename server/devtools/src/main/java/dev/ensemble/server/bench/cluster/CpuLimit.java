@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// A Linux control group that limits the processor time of one process, as the CPU limit of a
-/// container does. Once the process has used its share of a period of 100 ms, it stands still until
-/// the next period. Needs root.
+/// A Linux control group that limits the CPU time of one process, like the CPU limit of a
+/// container. Once the process has used its quota of a 100 ms period, it is throttled until the
+/// next period. Needs root.
 final class CpuLimit implements AutoCloseable {
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
     private static final int PERIOD_MICROS = 100_000;
@@ -26,7 +26,7 @@ final class CpuLimit implements AutoCloseable {
         long quota = Math.round(cores * PERIOD_MICROS);
         Path first =
                 ROOT.resolve(
-                        "cpu"); // Version 1 of control groups has a folder for each controller.
+                        "cpu"); // cgroup v1 has a directory for each controller.
         if (Files.isDirectory(first)) {
             Path group = Files.createTempDirectory(first, "ensemble-");
             Files.writeString(group.resolve("cpu.cfs_period_us"), "" + PERIOD_MICROS);

@@ -23,24 +23,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// Puts distance between the servers of a [LocalCluster] without root: every connection between two
+/// Adds latency between the servers of a [LocalCluster] without root: every connection between two
 /// of them goes through a relay in this process, which delays the bytes and limits their rate, or
 /// partitions the two.
 ///
 /// All servers have the same `server.N` lines. A hosts file for each JVM resolves the name of
 /// server 2 on server 1 to 127.0.1.2, where the relay listens; that needs the loopback network of
-/// Linux. Packet loss and TCP's slow start are not modelled. Thread-safe.
+/// Linux. Packet loss and TCP's slow start are not modeled. Thread-safe.
 public final class DelayedNetwork implements AutoCloseable {
     /// A server may dial a port just before the other one opens it. On a real network the
-    /// connection is refused and dialed again. The relay has accepted it, so it retries itself.
+    /// connection is refused and dialed again. Here the relay has already accepted it, so the relay
+    /// retries.
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /// Data that may wait for a line, as in the queue of a router.
+    /// How much data may queue for a line, as in a router, measured in transmission time.
     private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /// Without a limit the kernel would queue megabytes in front of a narrow line.
+    /// Without a limit the kernel would queue megabytes in front of a slow line.
     private static final int RECEIVE_BUFFER_BYTES = 128 << 10;
 
     /// A connection attempt on loopback that takes longer than this was dropped.
@@ -68,7 +69,7 @@ public final class DelayedNetwork implements AutoCloseable {
         private long freeNanos = System.nanoTime();
         private volatile boolean isCut;
 
-        /// Waits until the line takes these bytes, and returns when they arrive.
+        /// Waits until the line accepts these bytes, and returns their arrival time.
         long transmit(int bytes) throws InterruptedException {
             if (isCut) {
                 closed.await();
@@ -93,8 +94,8 @@ public final class DelayedNetwork implements AutoCloseable {
         shape = new Shape(roundTrip.toNanos() / 2, megabits * 1_000_000L);
     }
 
-    /// Partitions pairs of servers for good, like a firewall that drops their packets: neither data
-    /// nor the end of a connection arrives, and attempts to connect time out.
+    /// Partitions pairs of servers permanently, like a firewall that drops their packets: neither
+    /// data nor a close arrives, and connection attempts time out.
     public void cut(List<Link> links) throws IOException, InterruptedException {
         List<Line> cut =
                 links.stream()
@@ -124,8 +125,8 @@ public final class DelayedNetwork implements AutoCloseable {
         }
     }
 
-    /// Ends the listener's thread and fills its backlog, so that Linux ignores further attempts to
-    /// connect.
+    /// Stops the listener's thread and fills its backlog, so that Linux ignores further connection
+    /// attempts.
     private void dropConnectionAttempts(Listener listener)
             throws IOException, InterruptedException {
         try {
@@ -133,7 +134,7 @@ public final class DelayedNetwork implements AutoCloseable {
                 var filler = new Socket();
                 sockets.add(filler);
                 filler.connect(listener.address(), DROPPED_MILLIS);
-                listener.thread().join(); // It ends with the first connection after the cut.
+                listener.thread().join(); // It exits at the first connection after the cut.
             }
         } catch (SocketTimeoutException _) {
             // The backlog is full.
@@ -235,13 +236,13 @@ public final class DelayedNetwork implements AutoCloseable {
         return lines.computeIfAbsent(List.of(from, to), _ -> new Line());
     }
 
-    /// Notes that a server is started, see [#nanosSinceFirstConnection].
+    /// Records that a server is starting, see [#nanosSinceFirstConnection].
     void starting(int id) {
         firstDialNanos.remove(id);
     }
 
-    /// Returns the time since a server first connected to another one after its start; 0 if it has
-    /// not. That leaves out the start of its JVM.
+    /// Returns the time since a server first connected to another one after its start, or 0 if it
+    /// has not. This excludes JVM startup.
     public long nanosSinceFirstConnection(int id) {
         long now = System.nanoTime();
         return now - firstDialNanos.getOrDefault(id, now);
@@ -255,7 +256,7 @@ public final class DelayedNetwork implements AutoCloseable {
         }
     }
 
-    /// Stops listening. Open connections end with their servers.
+    /// Stops listening. Open connections close when their servers exit.
     @Override
     public void close() {
         closed.countDown();

@@ -42,7 +42,7 @@ public final class EnsembleCluster extends LocalCluster {
         this.subcommand = subcommand;
     }
 
-    /// Sets more JVM options, separated by blanks, from the next start on.
+    /// Sets additional JVM options, separated by spaces, for subsequent starts.
     public void javaOptions(String options) {
         javaOptions = options;
     }
@@ -121,7 +121,7 @@ public final class EnsembleCluster extends LocalCluster {
         }
     }
 
-    /// Asks the leader to hand over to the next member, and waits until it has.
+    /// Asks the leader to transfer leadership to the next member, and waits for the transfer.
     public void transferLeadership(int leader) throws IOException {
         order(leader, "/v1/leadership:transfer", "{\"to\": " + (leader % ids().size() + 1) + "}");
     }

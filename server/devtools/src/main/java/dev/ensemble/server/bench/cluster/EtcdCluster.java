@@ -82,7 +82,7 @@ public final class EtcdCluster extends LocalCluster {
                                 .collect(Collectors.joining(",", "--initial-cluster=", "")),
                         // Every revision is kept, and a long run would exceed the default of 2 GiB.
                         "--quota-backend-bytes=" + (8L << 30));
-        // Settings in the environment could connect these members to a real cluster.
+        // Environment variables could connect these members to a real cluster.
         command.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
         return command;
     }

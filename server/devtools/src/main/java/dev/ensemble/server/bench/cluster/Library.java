@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /// A library that only benchmarks need, and that is therefore not shipped. Each jar is downloaded
-/// from a Maven repository once, is kept in a directory, and must have the known checksum.
+/// from a Maven repository once, is cached in a directory, and must match its known checksum.
 public enum Library {
     /// ZooKeeper's client and server.
     ZOOKEEPER(
@@ -78,16 +78,16 @@ public enum Library {
         return ClassLoader.getSystemResource(oneClass.replace('.', '/') + ".class") != null;
     }
 
-    /// @param path in a repository
+    /// @param path relative to the root of a Maven repository
     private record Jar(String path, String sha256) {
         String name() {
             return path.substring(path.lastIndexOf('/') + 1);
         }
     }
 
-    /// Returns the jars, after those that the folder lacks have been fetched.
+    /// Downloads the jars that the directory lacks, and returns all of them.
     ///
-    /// @throws IOException with the reason and a way out if a jar cannot be fetched
+    /// @throws IOException with the reason and a workaround if a jar cannot be downloaded
     public List<Path> fetch(URI repository, Path folder) throws IOException {
         Files.createDirectories(folder);
         List<Path> files = new ArrayList<>();

@@ -126,10 +126,10 @@ public abstract sealed class LocalCluster implements AutoCloseable
     /// Adds a TLS port for clients, which need no certificate. Must be called before the first
     /// start.
     ///
-    /// @return creates sockets that trust the servers
+    /// @return a factory of sockets that trust the servers
     public final SocketFactory useClientTls() throws IOException {
         hasClientTls = true;
-        // ZooKeeper has TLS only with Netty.
+        // ZooKeeper supports TLS only with Netty.
         tlsSettings +=
                 "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory\n"
                         + "secureClientPortAddress=127.0.0.1\nssl.clientAuth=none\n"
@@ -181,12 +181,12 @@ public abstract sealed class LocalCluster implements AutoCloseable
         return file("data" + id);
     }
 
-    /// Deletes the data of a server that does not run.
+    /// Deletes the data of a stopped server.
     public final void deleteData(int id) throws IOException {
         Testbed.deleteAll(dataDirectory(id));
     }
 
-    /// Starts all servers with the data that they have, and waits until they serve.
+    /// Starts all servers with their existing data, and waits until they serve.
     public final void startAll() throws IOException {
         for (int id : ids) {
             start(id);
@@ -267,7 +267,7 @@ public abstract sealed class LocalCluster implements AutoCloseable
         return ids.stream().filter(id -> mode(id).matches(pattern)).toList();
     }
 
-    /// Returns the role of a server as `srvr` names it; empty while the server does not serve.
+    /// Returns the role of a server as `srvr` reports it; empty while the server does not serve.
     String mode(int id) {
         return MODE.matcher(srvr(id)).results().map(mode -> mode.group(1)).findFirst().orElse("");
     }
@@ -300,7 +300,7 @@ public abstract sealed class LocalCluster implements AutoCloseable
                 .orElse(0);
     }
 
-    /// Returns the answer to the command `srvr`; empty while the server does not serve.
+    /// Returns the response to `srvr`; empty while the server does not serve.
     private String srvr(int id) {
         try (var socket = new Socket()) {
             socket.connect(
@@ -392,7 +392,7 @@ public abstract sealed class LocalCluster implements AutoCloseable
         }
     }
 
-    /// Kills all servers for good. Thread-safe.
+    /// Kills all servers permanently. Thread-safe.
     @Override
     public final synchronized void close() {
         isClosed = true;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What a server process uses, as Linux and the JVM report it.
+/// The resource usage of a server process, as Linux and the JVM report it.
 public final class ProcessUsage {
     private static final Pattern HEAP_USED = Pattern.compile(" used (\\d+)K");
 

@@ -32,7 +32,7 @@ final class RelayConnection {
         this.notBeforeNanos = notBeforeNanos;
     }
 
-    /// Relays until either side closes. Then both sockets are closed.
+    /// Relays until either side closes, and then closes both sockets.
     void start() {
         Thread reader = Thread.ofPlatform().name("relay-in").daemon().start(this::read);
         Thread.ofPlatform()
@@ -76,7 +76,7 @@ final class RelayConnection {
                 to.getOutputStream().write(segment.bytes());
             } while (segment.bytes().length > 0);
         } catch (IOException | InterruptedException _) {
-            // The receiver has closed its socket, and the sender sees its own closed.
+            // The receiver has closed its socket. The sender sees its connection close.
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
-/// One address for all members, like a Service of Kubernetes: each new connection goes to some
-/// member that is ready, and stays there.
+/// One address for all members, like a Kubernetes Service: each new connection goes to a ready
+/// member and stays there.
 public final class ServiceProxy implements Closeable {
     private static final long PROBE_NANOS = 100_000_000;
 
@@ -74,13 +74,13 @@ public final class ServiceProxy implements Closeable {
                 requests.join();
             }
         } catch (IOException | InterruptedException _) {
-            // The client sees the end of its connection.
+            // The client sees its connection close.
         } finally {
             open.remove(client);
         }
     }
 
-    /// Copies one direction, and its end.
+    /// Copies one direction, and propagates the end of the stream.
     private static void copy(Socket from, Socket to) {
         try {
             InputStream in = from.getInputStream();
@@ -97,7 +97,7 @@ public final class ServiceProxy implements Closeable {
         try {
             socket.close();
         } catch (IOException _) {
-            // The connection has ended already.
+            // The connection is already closed.
         }
     }
 

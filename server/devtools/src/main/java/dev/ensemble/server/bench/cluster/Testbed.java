@@ -31,7 +31,7 @@ public final class Testbed implements AutoCloseable {
     private boolean isClosed;
 
     /// @param parent where the temporary directory is created
-    /// @param launcher the script `ensemble` of this build; null if there is none
+    /// @param launcher the `ensemble` script of this build; null if there is none
     public Testbed(Path parent, @Nullable Path launcher, Jars zooKeeperJars) throws IOException {
         this.directory = Files.createTempDirectory(parent, "ensemble-bench");
         this.launcher = launcher;

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Servers of ZooKeeper. Libraries that ZooKeeper shares with this program come from the program's
+/// ZooKeeper servers. Libraries that ZooKeeper shares with this program come from the program's
 /// class path, so both products log alike.
 public final class ZooKeeperCluster extends LocalCluster {
     private final List<Path> jars;
@@ -18,7 +18,7 @@ public final class ZooKeeperCluster extends LocalCluster {
     @Override
     ProcessBuilder command(int id, Path configuration, List<String> jvmOptions) {
         List<String> options = new ArrayList<>(jvmOptions);
-        options.add("-XX:+ExitOnOutOfMemoryError"); // zkServer.sh kills the server then.
+        options.add("-XX:+ExitOnOutOfMemoryError"); // zkServer.sh also kills the server on OOM.
         var command =
                 new ProcessBuilder(
                         Jvm.command(

@@ -14,23 +14,23 @@ import java.util.concurrent.TimeUnit;
 
 import javax.net.SocketFactory;
 
-/// The part of a [Comparison] that fills one server of each product, in the same heap, until it
-/// holds no more. Each figure is measured once, on a new server.
+/// The part of a [Comparison] that fills one server of each product, with the same heap size, to
+/// capacity. Each figure is measured once, on a new server.
 final class CapacityComparison {
-    /// A server that needs longer for a write and a read no longer serves.
+    /// A server that takes longer for a write and a read counts as no longer serving.
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    /// Steps in which ZooKeeper's heap is filled, roughly.
+    /// Approximate number of steps in which ZooKeeper's heap is filled.
     private static final int STEPS = 200;
 
-    /// What ZooKeeper needs for an item beside its data, roughly. It only sets the size of a step.
+    /// ZooKeeper's approximate overhead per item. It only determines the step size.
     private static final int ZNODE_BYTES = 400;
 
     private static final int WATCH_BYTES = 250;
     private static final int CONNECTIONS_IN_A_STEP = 64;
 
     private interface Start {
-        /// Starts the server, and returns what fills it.
+        /// Starts the server and returns its filler.
         Filler filler(LocalCluster server) throws IOException;
     }
 
@@ -55,7 +55,7 @@ final class CapacityComparison {
             znodes("100 kB", 100_000);
         }
         if (comparison.wants(CompareRows.MAX_CONNECTIONS)) {
-            // In a larger heap the client runs out of ports or files first.
+            // With a larger heap the client runs out of ports or file descriptors first.
             compare(
                     "plaintext connections",
                     heapMegabytes / 4,

@@ -27,22 +27,22 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Measures this server beside ZooKeeper: the same loads from the same program, alternately, with
+/// Compares this server with ZooKeeper: the same loads from the same program, alternately, with
 /// three servers of each on this machine. Start with [#measure]. Lists of servers have Ensemble
-/// first, ZooKeeper second, and perhaps etcd third.
+/// first, ZooKeeper second, and optionally etcd third.
 ///
-/// A machine changes from minute to minute. So each round gives the ratio of two measurements that
-/// followed each other, and the result is the median of these ratios with the lowest and the
-/// highest one.
+/// The speed of a machine varies from minute to minute. So each round yields the ratio of two
+/// consecutive measurements, and the result is the median of these ratios, with their minimum and
+/// maximum.
 public final class Comparison {
     /// @param rounds measurements of each load for each product, alternately
-    /// @param warmUp full load on each product after its start, while the JVMs compile. Before each
-    ///   load comes a quarter of that with the load itself
-    /// @param time length of each measurement
+    /// @param warmUp duration of full load on each product after its start, while the JVMs compile.
+    ///     Each load also has its own warm-up of a quarter of that
+    /// @param time duration of each measurement
     /// @param znodes number of znodes with which the servers are started; 0: not measured
     /// @param heapMegabytes the heap whose capacity is measured
-    /// @param roundTrip between the servers of the rows that have one
-    /// @param etcd a third product for the rows that mean the same there
+    /// @param roundTrip between the servers, in the rows that add latency
+    /// @param etcd a third product for the rows that apply to it
     public record Plan(
             int rounds,
             Duration warmUp,
@@ -69,15 +69,15 @@ public final class Comparison {
     private static final List<LoadMix> IN_MEMORY =
             List.of(LoadMix.of("writes in memory, 1 client, 1 in flight", 1, 1, 0));
 
-    /// Far below what any product carries, and with so much room for pending requests that a stall
-    /// delays none.
+    /// Far below the capacity of any product, and with enough room for pending requests that a
+    /// stall does not delay sending.
     private static final LoadMix FIXED_RATE =
             new LoadMix("2,000 requests a second, half of them writes", 16, 2000, 2000, 50, 100);
 
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final Duration SETTLE = Duration.ofMillis(500);
 
-    /// Time after which a new server has done what its start postponed, and has returned memory.
+    /// Time by which a new server has finished its deferred startup work and has released memory.
     private static final Duration START_UP_WORK = Duration.ofSeconds(45);
 
     private static final int WATCHERS = 1000;
@@ -92,8 +92,8 @@ public final class Comparison {
     private final Consumer<String> progress;
     private final Consumer<Result> results;
 
-    /// @param progress takes a line for each step
-    /// @param results takes each result as soon as it is complete
+    /// @param progress receives a line for each step
+    /// @param results receives each result as soon as it is complete
     public Comparison(Plan plan, Consumer<String> progress, Consumer<Result> results) {
         this.plan = plan;
         this.progress = progress;
@@ -158,7 +158,7 @@ public final class Comparison {
     private void warmUp(List<LocalCluster> all) throws IOException, InterruptedException {
         for (LocalCluster each : all) {
             progress.accept("warming up " + each.product());
-            // etcd has no compiler to wait for.
+            // etcd has no JIT compiler to warm up.
             Duration time = plan.warmUp().dividedBy(each instanceof EtcdCluster ? 4 : 1);
             var _ = FULL.runCleanly(each, Duration.ZERO, time);
         }
@@ -240,7 +240,7 @@ public final class Comparison {
         var rates = new Values(load.name() + ": per second", true);
         var costs = new Values(load.name() + ": CPU us for each", false);
         for (int round = 1; round <= plan.rounds(); round++) {
-            // The order alternates, since the second one finds another machine than the first.
+            // The order alternates, since the first run changes the conditions for the second.
             for (LocalCluster each : round % 2 == 1 ? all : all.reversed()) {
                 LoadResult result = load.runCleanly(each, SETTLE, plan.time());
                 rates.add(each, result.operations() / result.seconds());
@@ -270,7 +270,7 @@ public final class Comparison {
         report(reads.result(all));
     }
 
-    /// Measures servers that have had no client yet, once the work of their start is done.
+    /// Measures servers that have had no client yet, once their startup work is done.
     private void residentMemory(List<LocalCluster> all) throws IOException, InterruptedException {
         Values mebibytes = begin("idle: resident MiB of a new server", false);
         Thread.sleep(START_UP_WORK);
@@ -295,8 +295,8 @@ public final class Comparison {
                 }
             }
         }
-        Thread.sleep(plan.time()); // The compilers finish what the pass has queued.
-        // Longer than the other rows, so that a single collection does not decide.
+        Thread.sleep(plan.time()); // The JIT compilers finish what the pass has queued.
+        // Longer than the other rows, so that a single garbage collection does not dominate.
         Duration time = plan.time().multipliedBy(4);
         var costs = new Values("idle: CPU ms a second", false);
         for (int round = 1; round <= plan.rounds(); round++) {
@@ -360,7 +360,7 @@ public final class Comparison {
         results.accept(gaps.highest(what + ": ms without a write, worst", both));
     }
 
-    /// Ends the leader while a client of each server writes without a pause.
+    /// Kills or stops the leader while a client of each server writes continuously.
     ///
     /// @return the longest time in ms in which no surviving server acknowledged a write
     static double endLeader(LocalCluster servers, Fault fault) throws IOException {

@@ -7,7 +7,7 @@ import java.util.Locale;
 /// is better than ZooKeeper, to the left where it is worse, and a mark at the physical limit. The
 /// scale is logarithmic, so twice as good and half as good are equally far from the middle.
 ///
-/// The picture has its own background and follows the reader's colour scheme, so it is legible on
+/// The picture has its own background and follows the reader's color scheme, so it is legible on
 /// any page.
 public final class ComparisonChart {
     private static final int WIDTH = 920;

@@ -25,14 +25,14 @@ import java.util.SplittableRandom;
 /// The part of a [Comparison] in which the servers are a round trip apart and each client is next
 /// to its server. Each row also has the limit that the network and one disk sync allow.
 final class DistanceComparison {
-    /// Requests whose median is one measurement of a latency.
+    /// Number of requests whose median is one latency measurement.
     private static final int REQUESTS = 9;
 
-    /// Round trips in which no protocol commits after a leader has died: half a one until the
-    /// others notice, one for the election, and one for the write.
+    /// The fewest round trips until any protocol can commit after a leader has died: half of one
+    /// for the others to notice, one for the election, and one for the write.
     private static final double FAILOVER_ROUND_TRIPS = 2.5;
 
-    /// Half a round trip to tell the successor, and one for its first write.
+    /// Half a round trip to notify the successor, and one for its first write.
     private static final double TRANSFER_ROUND_TRIPS = 1.5;
 
     /// Members remember their shortest round trip for a minute or two. After a warm-up without any

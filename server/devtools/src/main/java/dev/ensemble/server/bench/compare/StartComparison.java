@@ -20,7 +20,7 @@ import java.util.Locale;
 /// The part of a [Comparison] that starts one server of each product on a large tree. The tree is
 /// written to their data directories directly, so neither has a log to replay.
 final class StartComparison {
-    /// Heap for each znode that leaves ZooKeeper's garbage collector room.
+    /// Heap per znode, with headroom for ZooKeeper's garbage collector.
     private static final long HEAP_BYTES_PER_ZNODE = 600;
 
     private StartComparison() {}
@@ -32,7 +32,7 @@ final class StartComparison {
         LocalCluster ours = testbed.ensemble(1);
         LocalCluster theirs = testbed.zooKeeper(1);
         store(SampleTree.of(znodes), ours, theirs);
-        System.gc(); // Returns the tree's memory before the servers need theirs.
+        System.gc(); // Releases the tree's memory before the servers need theirs.
         comparison.report(Result.of(name, false, start(ours, znodes), start(theirs, znodes)));
     }
 

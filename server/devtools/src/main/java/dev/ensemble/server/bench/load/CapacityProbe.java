@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// Finds the most that a server holds while it still serves. It adds items in steps, and after each
-/// step a client that was there first must get a write and a read through.
+/// step a client that connected first must complete a write and a read.
 public final class CapacityProbe {
-    /// What ended the filling.
+    /// Why the filling stopped.
     public enum End {
         /// The server rejected an item, and still serves.
         REJECTS,
@@ -35,7 +35,7 @@ public final class CapacityProbe {
     private static final String PATH = "/capacity";
     private static final byte[] DATA = new byte[100];
 
-    /// A step may take this many times the patience, as long as the other client is served.
+    /// A step may take this multiple of the patience, as long as the other client is served.
     private static final int SLOW_FACTOR = 4;
 
     private final Socket bystander;
@@ -117,7 +117,7 @@ public final class CapacityProbe {
         return task;
     }
 
-    /// Returns nothing if the task fails or takes too long.
+    /// Returns empty if the task fails or times out.
     private static <T> Optional<T> within(Duration limit, Future<T> task)
             throws InterruptedException {
         try {

@@ -15,14 +15,15 @@ import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// One [WriteProber] for each server, to measure what a fault or a hand-over does to writes.
+/// One [WriteProber] for each server, to measure how a fault or a leadership transfer affects
+/// writes.
 public final class ClusterProbes implements AutoCloseable {
     /// Writes that each server must acknowledge before a fault and after it.
     private static final int WRITES = 20;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /// A pending write that is younger than this is no sign of an outage.
+    /// A write that has been pending for less than this does not indicate an outage.
     private static final long SLOW_WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -30,8 +31,8 @@ public final class ClusterProbes implements AutoCloseable {
     private final Map<Integer, WriteProber> probers = new HashMap<>();
     private long beginNanos;
 
-    // The last write that any server acknowledged, and the longest time between two. Guarded by
-    // this object's lock.
+    // The time of the last write that any server acknowledged, and the longest gap between two.
+    // Guarded by this object's lock.
     private long lastWriteNanos;
     private long gapNanos;
 
@@ -105,7 +106,7 @@ public final class ClusterProbes implements AutoCloseable {
     }
 
     /// Returns the longest time since [#begin] in which no prober completed a write; infinite if
-    /// that time still lasts.
+    /// the outage is still ongoing.
     public synchronized double outageMillis() {
         return outageMillis(gapNanos, System.nanoTime() - lastWriteNanos);
     }

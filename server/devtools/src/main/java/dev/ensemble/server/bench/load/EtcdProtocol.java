@@ -122,8 +122,8 @@ final class EtcdProtocol implements LoadProtocol {
         return out.writeMedium(length).writeByte(type).writeByte(flags).writeInt(stream);
     }
 
-    /// A call that succeeds has a message, and one that fails ends without any. So the response
-    /// headers need not be decoded.
+    /// A successful call has a response message, and a failed one has none. So the response headers
+    /// need not be decoded.
     @Override
     public void read(ByteBuf frame, Listener listener) {
         int length = frame.readUnsignedMedium();

@@ -25,11 +25,11 @@ public abstract sealed class Filler implements AutoCloseable {
     /// Long enough that the sessions need no pings.
     static final int SESSION_MILLIS = 3_600_000;
 
-    /// What the server needs in its configuration.
+    /// Configuration lines that the server needs.
     public static final String SETTINGS = "maxSessionTimeout=" + SESSION_MILLIS + "\n";
 
-    /// Requests whose replies fit into the socket buffers, so that they can be sent before any is
-    /// read.
+    /// Number of requests whose replies fit into the socket buffers, so that all can be sent before
+    /// any reply is read.
     private static final int PIPELINE = 1000;
 
     private final InetSocketAddress server;
@@ -58,7 +58,7 @@ public abstract sealed class Filler implements AutoCloseable {
         return new Connections(server, factory);
     }
 
-    /// Adds the items with the numbers from `first` on, and returns how many the server accepted.
+    /// Adds items numbered from `first`, and returns how many the server accepted.
     abstract int add(long first, int count) throws IOException;
 
     /// Returns the most items that this process can add.
@@ -116,7 +116,7 @@ public abstract sealed class Filler implements AutoCloseable {
             try {
                 socket.close();
             } catch (IOException _) {
-                // The server is gone already, so TLS cannot be shut down.
+                // The server is already gone, so TLS cannot be shut down.
             }
         }
     }
@@ -130,8 +130,8 @@ public abstract sealed class Filler implements AutoCloseable {
             data = new byte[dataBytes];
         }
 
-        /// Each create is a request of its own: ZooKeeper keeps its last 500 transactions in the
-        /// heap, so large multis would cost it capacity.
+        /// Each create is a separate request: ZooKeeper keeps its last 500 transactions in the
+        /// heap, so large multis would reduce its capacity.
         @Override
         int add(long first, int count) throws IOException {
             if (client.isEmpty()) {
@@ -184,10 +184,10 @@ public abstract sealed class Filler implements AutoCloseable {
     }
 
     private static final class Connections extends Filler {
-        /// Fewer than the ephemeral ports of Linux, which get slow to find when few are left.
+        /// Fewer than Linux's ephemeral ports, whose allocation gets slow when few are left.
         private static final int MAX_PORTS = 25_000;
 
-        /// Files that this process and the server need for other things.
+        /// File descriptors that this process and the server need for other purposes.
         private static final int OTHER_FILES = 500;
 
         /// Fewer than ZooKeeper's listen backlog of 50.

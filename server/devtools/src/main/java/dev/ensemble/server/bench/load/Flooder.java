@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A client that sends requests as fast as the server takes them, without waiting for replies. The
-/// requests are encoded once, so that it needs little CPU time beside the servers.
+/// A client that sends requests as fast as the server accepts them, without waiting for replies.
+/// The requests are encoded once, so that it takes little CPU time from the servers.
 public final class Flooder implements AutoCloseable {
     private static final String SMALL = "/flood-small";
     private static final String LARGE = "/flood-large";

@@ -51,7 +51,7 @@ public final class LatencyProbe implements AutoCloseable {
                     linearizable.authenticate(
                             "reads", "linearizable".getBytes(StandardCharsets.US_ASCII)));
         }
-        var _ = atFollower.call(LoadGenerator.createRequest(PATH, DATA)); // It may exist.
+        var _ = atFollower.call(LoadGenerator.createRequest(PATH, DATA)); // It may already exist.
     }
 
     private Client connect(String address) throws IOException {

@@ -18,7 +18,7 @@ final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf>
     private final Channel channel;
     private final LoadProtocol protocol;
 
-    /// Time between two requests of this connection; 0: each answer triggers the next request.
+    /// Time between two requests of this connection; 0: each reply triggers the next request.
     private final long intervalNanos;
 
     /// When the next request is due. Used only if there is an interval.
@@ -83,7 +83,7 @@ final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf>
                                 TimeUnit.NANOSECONDS);
     }
 
-    /// Answers that arrived together are followed by one batch of new requests.
+    /// Replies that arrived together are followed by one batch of new requests.
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (hasSession) {

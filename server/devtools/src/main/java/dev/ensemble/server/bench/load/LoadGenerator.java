@@ -37,8 +37,8 @@ import java.util.function.Supplier;
 ///
 /// Without a rate this is a closed loop: while the server is paused, no further requests are sent.
 /// A long pause then counts once for each pending request, and the requests that could not be sent
-/// are missing. With a rate each request has a time at which it is due, and its latency counts from
-/// then, even if it is sent later, or answered after the end of the measurement.
+/// are missing. With a rate, each request has a time at which it is due, and its latency is
+/// measured from then, even if it is sent later or completes after the end of the measurement.
 public final class LoadGenerator {
     static final int SESSION_TIMEOUT_MILLIS = 30_000;
     private static final int MAX_PENDING = 1000;
@@ -71,13 +71,13 @@ public final class LoadGenerator {
 
     /// Runs a load test.
     ///
-    /// @throws IOException if the servers cannot be reached or refuse to create the znodes
+    /// @throws IOException if the servers cannot be reached or reject the creation of the znodes
     public static LoadResult run(LoadPlan plan) throws IOException, InterruptedException {
         String root = "/bench-" + Long.toHexString(System.nanoTime());
         return new LoadGenerator(plan, root, () -> new ZooKeeperProtocol(plan.outstanding())).run();
     }
 
-    /// Runs a load test on etcd, with a key in place of each znode. The keys stay.
+    /// Runs a load test on etcd, with a key in place of each znode. The keys are not deleted.
     static LoadResult run(LoadPlan plan, EtcdCluster etcd)
             throws IOException, InterruptedException {
         var load = new LoadGenerator(plan, "/bench-" + "0".repeat(12), EtcdProtocol::new);
@@ -165,7 +165,7 @@ public final class LoadGenerator {
                     .forEach((pid, after) ->
                             cpuNanos.put(pid, after - cpuBefore.getOrDefault(pid, 0L)));
             int lostByNow = lost.get();
-            // Connections that need longer are closed. They say nothing about the measured time.
+            // Connections that take longer are closed. They do not affect the measured period.
             boolean _ = closing.await(SESSION_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             return new LoadResult(
                     seconds, reads.copy(), writes.copy(), errors.sum(), lostByNow, cpuNanos);

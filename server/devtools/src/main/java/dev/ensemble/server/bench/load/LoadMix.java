@@ -13,8 +13,8 @@ import java.util.Map;
 
 /// A load for benchmarks.
 ///
-/// @param outstanding most pending requests on each connection
-/// @param rate requests a second on all connections; 0 for as many as possible
+/// @param outstanding maximum number of pending requests on each connection
+/// @param rate requests per second of all connections together; 0 for as many as possible
 /// @param reads share of reads in percent
 /// @param bytes size of a znode's data
 public record LoadMix(

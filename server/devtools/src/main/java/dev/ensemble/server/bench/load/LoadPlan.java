@@ -9,15 +9,14 @@ import java.util.List;
 ///
 /// @param where servers, over which the connections are spread evenly
 /// @param outstanding maximum number of pending requests on each connection
-/// @param ratePerSecond requests per second of all connections together; 0: each answer triggers
-///   the next request
+/// @param ratePerSecond requests per second of all connections together; 0: each reply triggers the
+///     next request
 /// @param readPercent percentage of reads; all other requests are writes
 /// @param dataBytes size of each znode's data, and of each write
 /// @param znodes number of znodes, each used equally often
 /// @param warmUp time before the measurement
 /// @param threads number of I/O threads of the load generator
 /// @param pids processes whose CPU time is measured
-/// @param seed seed of all random choices
 public record LoadPlan(
         ConnectString where,
         int connections,

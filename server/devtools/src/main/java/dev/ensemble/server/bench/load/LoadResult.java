@@ -9,8 +9,8 @@ import java.util.Map;
 ///
 /// @param reads latencies of successful reads in ns
 /// @param writes latencies of successful writes in ns
-/// @param errors number of answers with an error code
-/// @param lost number of connections that ended too early
+/// @param errors number of replies with an error code
+/// @param lost number of connections that closed prematurely
 /// @param cpuNanos CPU time during the measurement, by pid
 public record LoadResult(
         double seconds,

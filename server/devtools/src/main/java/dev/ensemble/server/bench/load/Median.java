@@ -2,7 +2,6 @@ package dev.ensemble.server.bench.load;
 
 import java.util.List;
 
-/// The median of measurements.
 public final class Median {
     private Median() {}
 

@@ -46,7 +46,7 @@ public final class RawSessions {
         ByteBuf frames = Unpooled.buffer();
         requests.forEach(request -> ClientCodec.writeRequest(frames, 1, request));
         frames.readBytes(socket.getOutputStream(), frames.readableBytes());
-        // The buffer cannot take more than these responses, since nothing else is pending.
+        // The buffer cannot read past these responses, since nothing else is pending.
         var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         int matches = 0;
         for (int i = 0; i < requests.size(); i++) {

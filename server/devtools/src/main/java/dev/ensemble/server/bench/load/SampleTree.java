@@ -8,9 +8,9 @@ import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
 
 /// Builds a large tree in this process, for benchmarks that start from stored data. Each znode has
-/// 100 bytes, and each thousand are a parent with its children.
+/// 100 bytes, and each group of a thousand is a parent with its children.
 public final class SampleTree {
-    /// Heap that is enough for one znode, also while the tree is stored.
+    /// Enough heap for one znode, even while the tree is being stored.
     public static final long HEAP_BYTES_PER_ZNODE = 300;
 
     private static final int FAMILY = 1000;

@@ -26,17 +26,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Very many sessions, each with an ephemeral, that reconnect or expire at once, while another
-/// client writes without a pause. A client that has its response closes its connection, so the
-/// system's limit of open files does not matter.
+/// client writes continuously. Each client closes its connection after its response, so the limit
+/// on open files does not matter.
 public final class SessionStorm implements AutoCloseable {
     private static final int TICK_MILLIS = 2000;
     private static final int MAX_TIMEOUT_MILLIS = 600_000;
 
-    /// What the servers need in their configuration.
+    /// Configuration lines that the servers need.
     public static final String SETTINGS = "maxSessionTimeout=" + MAX_TIMEOUT_MILLIS + "\n";
 
-    /// Time for the clients to open their sessions, before the first of these ends: a part for each
-    /// session, and one for all.
+    /// Time for the clients to open their sessions before the first one expires: an amount per
+    /// session plus a fixed amount.
     private static final int OPENING_MICROS = 900;
 
     private static final int OPENING_MILLIS = 30_000;
@@ -46,7 +46,7 @@ public final class SessionStorm implements AutoCloseable {
     /// Connections from each loopback address.
     private static final int PORTS = 50_000;
 
-    /// Handshakes at the same time: as many connections wait to be accepted.
+    /// Number of concurrent handshakes, and so of connections that wait to be accepted.
     private static final int AT_ONCE = 2000;
 
     private static final String PARENT = "/sessions";
@@ -63,7 +63,7 @@ public final class SessionStorm implements AutoCloseable {
     /// @param member number of the member that the client was connected to last
     private record Session(int member, long id, byte[] password) {}
 
-    /// When the last time-out ends. Each counts from the last request of its session.
+    /// When the last timeout expires. Each runs from the last request of its session.
     private final AtomicLong lastTimeoutNanos = new AtomicLong(Long.MIN_VALUE);
 
     public SessionStorm(LocalCluster members) throws IOException {
@@ -97,7 +97,7 @@ public final class SessionStorm implements AutoCloseable {
 
     // The clients.
 
-    /// Opens a session that ends at this time, and creates its ephemeral.
+    /// Opens a session that expires at this time, and creates its ephemeral.
     private Session open(int number, long endNanos) throws IOException {
         int member = number % members.ids().size() + 1;
         try (Socket socket = socket(member)) {
@@ -118,8 +118,8 @@ public final class SessionStorm implements AutoCloseable {
         }
     }
 
-    /// Connects from an address and port that no connection had before: the system would look for a
-    /// free port ever longer.
+    /// Connects from an address and port that no earlier connection used. Otherwise the kernel
+    /// would take longer and longer to find a free port.
     private Socket socket(int member) throws IOException {
         while (true) {
             int number = connections.getAndIncrement();

@@ -18,17 +18,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// A client of ZooKeeper's Java library or of Curator that writes to a znode of its own, one
-/// conditional write after the other. It counts the requests that the application sees fail, and
-/// notices a lost write or session.
+/// A client of ZooKeeper's Java library or of Curator that sends conditional writes to its own
+/// znode, one at a time. It counts the requests that the application sees fail, and detects a lost
+/// write or session.
 public final class StockWriter extends Thread {
     private static final int SESSION_MILLIS = 30_000;
     private static final byte[] DATA = new byte[100];
 
     /// Totals of several clients.
     ///
-    /// @param done failed requests that were done
-    /// @param disconnects connections that ended
+    /// @param done requests that failed for the client but took effect
+    /// @param disconnects lost connections
     public record Totals(long acknowledged, long failed, long done, long disconnects) {
         public Totals plus(Totals other) {
             return new Totals(
@@ -186,7 +186,7 @@ public final class StockWriter extends Thread {
             acknowledged.incrementAndGet();
             return next;
         } catch (KeeperException.ConnectionLossException | KeeperException.BadVersionException _) {
-            // Curator's own retry finds another version if the lost write was done.
+            // Curator's own retry finds a different version if the lost write took effect.
             failed++;
             int found = versionAfterLoss();
             if (found != version && found != version + 1) {

@@ -30,7 +30,7 @@ public final class WatchFanOut implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Channel> watchers = new ArrayList<>();
 
-    /// Counts the clients that have not answered yet: with a session, a watch or a notification.
+    /// Counts the clients that still await their session, watch or notification.
     private volatile CountDownLatch missing = new CountDownLatch(0);
 
     /// @param where servers, over which the clients are spread evenly
@@ -75,7 +75,7 @@ public final class WatchFanOut implements AutoCloseable {
             }
         }
 
-        /// A client that is lost shows by its missing answer.
+        /// A failed client is detected by its missing response.
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             var _ = context.close();

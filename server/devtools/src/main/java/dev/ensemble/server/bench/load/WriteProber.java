@@ -21,15 +21,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
-/// Writes to one member without a pause, one write at a time, and measures the waiting times.
+/// Writes to one member continuously, one write at a time, and measures the waits.
 ///
-/// It speaks ZooKeeper's protocol itself, because the ZooKeeper client waits for up to a second
-/// before it reconnects, and only the servers shall be measured. After a lost connection it
+/// It implements ZooKeeper's protocol itself, because the ZooKeeper client waits for up to a second
+/// before it reconnects, and only the servers should be measured. After a lost connection it
 /// reconnects at once with a new session. The creation of a session counts as a write, since it is
-/// one. A prober that knows several members continues with the next one, and gives a silent member
-/// up when the ZooKeeper client would.
+/// one. A prober that knows several members continues with the next one, and gives up on a silent
+/// member when the ZooKeeper client would.
 ///
-/// One thread writes; any thread may ask for results.
+/// One thread writes; any thread may read the results.
 public final class WriteProber implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final long RETRY_NANOS = 1_000_000;
@@ -194,7 +194,7 @@ public final class WriteProber implements AutoCloseable {
         return Unpooled.wrappedBuffer(frame);
     }
 
-    /// Ends the thread once no request is pending, or the connection is lost.
+    /// Stops the thread once no request is pending or the connection is lost.
     @Override
     public void close() {
         stopped = true;

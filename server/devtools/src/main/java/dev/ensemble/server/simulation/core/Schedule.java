@@ -76,7 +76,7 @@ public final class Schedule {
         actions[last] = Schedule::done;
     }
 
-    /// Fills places without an event, so that none keeps an object of a past one.
+    /// Placeholder for empty slots, so that they do not retain the objects of past events.
     private static void done() {}
 
     private boolean isBefore(int place, long time, long number) {

@@ -8,7 +8,7 @@ public final class SeededRandom {
     private final SplittableRandom random;
 
     public SeededRandom(long seed) {
-        // Neighbouring seeds begin with similar numbers. One more step makes them differ.
+        // Adjacent seeds begin with similar numbers. One more step makes them differ.
         random = new SplittableRandom(new SplittableRandom(seed).nextLong());
     }
 

@@ -22,7 +22,8 @@ public final class Violation extends RuntimeException {
         }
     }
 
-    /// Apart from the check, so that the compiler can inline that at its hundreds of callers.
+    /// Separate from the check, so that the JIT compiler can inline the check at its hundreds of
+    /// call sites.
     @SuppressWarnings("AnnotateFormatMethod")
     private static Violation violation(String message, @Nullable Object... details) {
         return new Violation(message.formatted(details));

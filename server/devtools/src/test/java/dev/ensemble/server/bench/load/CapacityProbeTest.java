@@ -107,7 +107,7 @@ final class CapacityProbeTest {
         }
     }
 
-    /// @param room beside the connection and the znode of the probe's own client
+    /// @param room in addition to the connection and the znode of the probe's own client
     private static Outcome fill(
             int room, WhenFull whenFull, int step, Function<InetSocketAddress, Filler> newFiller)
             throws Exception {
