@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.StringJoiner;
 
-/// Compares a tree, and the clients of one member, with a heap. A command assumes that the member
-/// will have the same heap as the command itself.
+/// Checks whether a tree and the clients of one member fit into a heap. A command assumes that the
+/// member will have the same heap size as the command itself.
 ///
 /// @param copies how many trees this process holds at a time
 public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
-    /// For data that is read once, and whose clients are unknown.
+    /// Returns the check for data that is read once and whose clients are unknown.
     public static HeapCheck ofThisProcess() {
         return new HeapCheck(HeapLayout.ofThisProcess(), Clients.NONE, 1);
     }
@@ -22,7 +22,8 @@ public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
         return new HeapCheck(heap, known, copies);
     }
 
-    /// A mirror keeps its tree while it reads a new snapshot, or the files to compare it with.
+    /// A mirror keeps its tree while it reads a new snapshot, or the files that it compares the
+    /// tree with.
     public HeapCheck forMirror() {
         return new HeapCheck(heap, clients, 2);
     }
@@ -42,7 +43,7 @@ public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
 
     /// Rejects a tree that would be full from the start, or leave no room for its clients.
     /// ZooKeeper reports neither which watches share a path nor which connections use TLS, so only
-    /// the best case is required. The [#warning] covers the other one.
+    /// the best case must fit. The [#warning] covers the worst case.
     public void requireRoom(long treeBytes) throws HeapTooSmallException {
         if (neededBytes(treeBytes) > heap.heapBytes()) {
             throw tooSmall(treeBytes);

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.TreeMap;
 
-/// Converts a quorum configuration to and from Protobuf, for the log, the stored state and
-/// snapshots.
+/// Converts a quorum configuration to and from Protobuf, for the log, checkpoints and snapshots.
 public final class QuorumConfigCodec {
     private QuorumConfigCodec() {}
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Encodes changes of the state as keys and values, for RocksDB and for snapshots that are sent to
-/// other members.
+/// Encodes state changes as keys and values, for RocksDB and for snapshots that are sent to other
+/// members.
 ///
 /// A key is a letter for the kind, followed by the path of a znode or the id of a session.
 /// Stateless; may be used by any thread.
@@ -26,12 +26,10 @@ public final class StateCodec {
 
     private StateCodec() {}
 
-    /// Returns the key of the state's zxid.
     public static byte[] zxidKey() {
         return new byte[] {ZXID};
     }
 
-    /// Returns the key of a change.
     public static byte[] key(StateChange change) {
         return switch (change) {
             case StateChange.PutZnode node -> znodeKey(node.path());
@@ -106,7 +104,7 @@ public final class StateCodec {
     /// Returns the change that a key and its value encode.
     ///
     /// @param value null to remove the key
-    /// @throws IllegalArgumentException if they are not valid
+    /// @throws IllegalArgumentException if they are invalid
     public static StateChange change(byte[] key, byte @Nullable [] value) {
         if (key.length == 0) {
             throw new IllegalArgumentException("the key is empty");

@@ -13,15 +13,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Decodes the changes of a stored state, of which nearly all are znodes, without Protobuf's
-/// objects for these. Neighbours usually have equal ACLs, which are decoded once and shared.
+/// Decodes the entries of a checkpoint. Nearly all are znodes, which are decoded without allocating
+/// Protobuf objects. Neighbors usually have equal ACLs, which are decoded once and shared.
 ///
 /// A value in an unusual form, for example with a field of a later release, is left to
-/// [StateCodec], which also reports damage.
+/// [StateCodec], which also reports corruption.
 ///
 /// Used by one thread.
 public final class StoredZnodeReader {
-    // Tags: the number of a field, then three bits for its type.
+    // A tag is the field number followed by three bits for the wire type.
     private static final int VARINT = 0;
     private static final int FIXED64 = 1;
     private static final int BYTES = 2;
@@ -46,14 +46,14 @@ public final class StoredZnodeReader {
 
     /// Returns the change that a key and its value encode.
     ///
-    /// @throws IllegalArgumentException if they are not valid
+    /// @throws IllegalArgumentException if they are invalid
     public StateChange read(byte[] key, byte[] value) {
         StateChange znode = null;
         if (StateCodec.isZnode(key)) {
             try {
                 znode = readZnode(key, value);
             } catch (IOException _) {
-                // StateCodec says what is wrong.
+                // StateCodec reports the error.
             }
         }
         return znode == null ? StateCodec.change(key, value) : znode;
@@ -129,7 +129,7 @@ public final class StoredZnodeReader {
             List<Acl> acl =
                     TxnCodec.fromProto(
                             entries(CodedInputStream.newInstance(value, from, to - from)));
-            // The tree compares each ACL with this one, which is quick for the same object.
+            // The tree compares each ACL with Acl.OPEN, which is fast for the same instance.
             lastAcl = acl.equals(Acl.OPEN) ? Acl.OPEN : acl;
             lastAclBytes = Arrays.copyOfRange(value, from, to);
         }

@@ -27,11 +27,11 @@ public final class TxnCodec implements Payload.Codec {
     static final int FIRST_VERSION = 1;
 
     /// Version for configurations above the first feature level. A release that ignored their
-    /// groups would use wrong quorums, so it must refuse them.
+    /// groups would use wrong quorums, so it must reject them.
     private static final int VERSION_WITH_LEVELS = 2;
 
-    /// Far above what clients can produce, since a multi inside a multi is refused, and below the
-    /// limit of Protocol Buffers.
+    /// Far above what clients can produce, since a nested multi is rejected, and below the limit of
+    /// Protocol Buffers.
     static final int MAX_DEPTH = 16;
 
     @Override
@@ -161,7 +161,7 @@ public final class TxnCodec implements Payload.Codec {
         return to.build();
     }
 
-    /// Returns the stored number for the refusal of a request.
+    /// Returns the stored error code of a rejected request.
     ///
     /// Release 1 cannot read -1 ([Code#SYSTEM_ERROR]) and would stop. So -2
     /// ([Code#RUNTIME_INCONSISTENCY]) is stored instead, which otherwise occurs only inside a

@@ -15,14 +15,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Decodes the transactions that applications cause all the time, without Protobuf's objects:
-/// create, delete, setData, and multis of these. Followers decode each proposal, and a start
-/// decodes the whole log.
+/// Decodes the most frequent transactions without allocating Protobuf objects: create, delete,
+/// setData, and multis of these. Followers decode every proposal, and startup decodes the whole
+/// log.
 ///
-/// Any other transaction, and one in an unusual form, is left to [TxnCodec], which also reports
-/// damage.
+/// Any other transaction, or one in an unusual form, is left to [TxnCodec], which also reports
+/// corruption.
 final class TxnReader {
-    // Tags: the number of a field in `store.proto`, then three bits for its type.
+    // A tag is the field number in `store.proto` followed by three bits for the wire type.
     private static final int END = 0;
     private static final int VARINT = 0;
     private static final int FIXED64 = 1;
@@ -57,8 +57,8 @@ final class TxnReader {
     /// The tag of the next field; [#END] at the end of the message that is being read.
     private int tag;
 
-    /// The ACL that was parsed last, and where its bytes are. The parts of a multi mostly have the
-    /// same one.
+    /// The last parsed ACL, and the position of its bytes. The parts of a multi usually have the
+    /// same ACL.
     private List<Acl> lastAcl = List.of();
 
     private int lastAclFrom;
@@ -164,7 +164,7 @@ final class TxnReader {
             to = in.getTotalBytesRead();
         }
         if (entries.size() == 1 && Arrays.equals(entries.getFirst(), OPEN_ENTRY)) {
-            return Acl.OPEN; // The tree compares each ACL with this one, quickly if it is the same.
+            return Acl.OPEN; // The tree's comparison is fast for this instance.
         }
         if (!Arrays.equals(bytes, from, to, bytes, lastAclFrom, lastAclTo)) {
             lastAcl = parse(entries);
@@ -206,14 +206,14 @@ final class TxnReader {
         tag = in.readTag();
     }
 
-    /// Begins to read the message in the next field. {@return what [#leave] needs}
+    /// Enters the nested message in the next field. Returns the outer limit, for [#leave].
     private int enter() throws IOException {
         int outer = in.pushLimit(in.readRawVarint32());
         next();
         return outer;
     }
 
-    /// Returns to the message around this one. {@return false if a field was not read}
+    /// Leaves a nested message. Returns false if one of its fields was not read.
     private boolean leave(int outer) throws IOException {
         if (tag != END) {
             return false;

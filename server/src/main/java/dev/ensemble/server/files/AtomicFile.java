@@ -27,12 +27,12 @@ public final class AtomicFile {
         sync(directory);
     }
 
-    /// Gives a file the owner of another one if this process may, as root does.
+    /// Gives a file the owner of another file, if this process is permitted to (as root is).
     public static void copyOwner(Path from, Path to) {
         try {
             Files.setOwner(to, Files.getOwner(from));
         } catch (IOException _) {
-            // The file keeps the user of this process as its owner.
+            // The file stays owned by the user of this process.
         }
     }
 

@@ -12,8 +12,8 @@ import java.nio.file.NotDirectoryException;
 public final class FileProblem {
     private FileProblem() {}
 
-    /// Returns file and reason, such as `/a/b does not exist`; the message of an exception that
-    /// names no file.
+    /// Returns the file and the reason, such as `/a/b does not exist`, or just the message if the
+    /// exception names no file.
     public static String describe(Throwable problem) {
         if (problem instanceof FileSystemException e && e.getFile() != null) {
             return e.getFile() + " " + reason(e);
@@ -24,7 +24,7 @@ public final class FileProblem {
                 : message.strip().replaceAll("\\s*[\\r\\n]+\\s*", " | ");
     }
 
-    /// Returns the same, beginning with the file if the exception does not name it.
+    /// Describes a problem, prefixed with `file` if the exception does not name it.
     public static String describe(String file, Throwable problem) {
         String text = describe(problem);
         return text.contains(file) ? text : file + ": " + text;

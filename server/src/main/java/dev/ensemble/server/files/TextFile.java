@@ -10,10 +10,10 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Reads text files that people write: UTF-8, or UTF-16 as Windows saves it.
+/// Reads text files that users edit: UTF-8, or UTF-16 as Windows saves it.
 public final class TextFile {
-    /// Stands for each invalid byte: allowed in a comment, but not in a value. Valid text never has
-    /// this character, since Unicode reserves it for internal use.
+    /// Replaces each invalid byte, which is allowed in a comment but not in a value. Valid text
+    /// never contains this character, since Unicode reserves it for internal use.
     public static final char INVALID = '\ufdd0';
 
     private static final char BYTE_ORDER_MARK = '\ufeff';
@@ -29,7 +29,7 @@ public final class TextFile {
     }
 
     /// Returns the text of a file that holds one value, such as a password, without surrounding
-    /// blanks.
+    /// whitespace.
     ///
     /// @throws IOException also if a byte is invalid
     public static String readValue(Path file) throws IOException {
@@ -72,8 +72,8 @@ public final class TextFile {
                 : StandardCharsets.UTF_8;
     }
 
-    /// Returns the text without surrounding blanks, including the kinds that word processors and
-    /// web pages insert.
+    /// Returns the text without surrounding whitespace, including the kinds that word processors
+    /// and web pages insert.
     public static String strip(String text) {
         int start = 0;
         int end = text.length();
@@ -86,7 +86,7 @@ public final class TextFile {
         return text.substring(start, end);
     }
 
-    /// Returns whether the character looks like a blank or is invisible.
+    /// Returns whether the character looks like a space or is invisible.
     public static boolean isBlank(char c) {
         return Character.isWhitespace(c)
                 || Character.isSpaceChar(c)

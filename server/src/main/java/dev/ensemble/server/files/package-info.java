@@ -1,5 +1,5 @@
-/// Text files that people write, read in whatever encoding an editor saved them, and descriptions
-/// of why a file cannot be used.
+/// Reads user-edited text files in whatever encoding an editor saved them, and describes why a file
+/// cannot be used.
 ///
 /// Imports no other package of the server. Start with [TextFile].
 @NullMarked

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param before null if it was created
 /// @param after null if it was deleted
-/// @param client null if unknown: no client asked, or a leader of an older release proposed it
+/// @param client null if unknown: no client requested the change, or a leader of an older release
+///     proposed it
 public record Change(
         Position position,
         TxnHeader header,

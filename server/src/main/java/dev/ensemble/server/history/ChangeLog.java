@@ -49,7 +49,7 @@ public final class ChangeLog {
 
     /// Returns changes after the zxid `since` and before the position `before`.
     ///
-    /// @param isTimeUp asked between intervals; ends the page early
+    /// @param isTimeUp checked between intervals; true cuts the page short
     public Page page(long since, Position before, int limit, BooleanSupplier isTimeUp)
             throws IOException {
         var changes = new ArrayList<Change>();
@@ -154,7 +154,7 @@ public final class ChangeLog {
                 .toList();
     }
 
-    /// Follows some znodes through an interval.
+    /// Tracks selected znodes through an interval.
     private final class Replay {
         private final Map<String, @Nullable ZnodeState> znodes = new HashMap<>();
         private final Set<Position> positions = new HashSet<>();

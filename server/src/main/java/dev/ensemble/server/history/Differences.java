@@ -24,7 +24,7 @@ public final class Differences {
     /// returns true.
     ///
     /// @param from the first path; null to begin at the start
-    /// @param maxBytes heap to use
+    /// @param maxBytes heap limit
     public static void forEach(
             HistoryView view,
             Scope scope,

@@ -32,7 +32,7 @@ public final class LastDelete {
 
     /// Returns the zxid just before the run; -1 if history has no delete of a persistent znode. If
     /// the run may be older than the history, returns a zxid before [HistoryView#begin]: an undo
-    /// would otherwise pass off a part of the subtree as all of it.
+    /// would otherwise restore part of the subtree and report it as complete.
     public static long zxidBefore(HistoryView view, String path) throws IOException {
         var scope = Scope.of(path, true);
         Operation newest = NewestDelete.find(view, scope);

@@ -13,7 +13,8 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Finds the latest delete of a persistent znode that a client, a caller or an operator asked for.
+/// Finds the latest delete of a persistent znode that a client, an admin API caller or the operator
+/// requested.
 ///
 /// Millions of released locks may follow it, so each interval is read only once.
 final class NewestDelete {
@@ -23,7 +24,7 @@ final class NewestDelete {
     private final long limitBytes;
 
     /// The owners of the ephemeral, container and TTL znodes that the interval changes, and that
-    /// exist at the current place in it.
+    /// exist at the current replay position.
     private final Map<String, Long> owners = new HashMap<>();
 
     private long bytes;
@@ -68,7 +69,8 @@ final class NewestDelete {
         } else if (operation.isDelete()) {
             Long owner = owners.remove(path);
             bytes -= owner == null ? 0 : heapBytes(path);
-            // The server cleans up znodes with an owner. It deletes others only with their tenant.
+            // The server cleans up znodes that have an owner. It deletes other znodes only together
+            // with their tenant.
             if (owner == null || !(Owner.isSession(owner) || operation.byServer())) {
                 newest = operation;
             }

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 /// What a transaction did to one znode.
 ///
 /// @param txn a create, delete, setData, setACL or setCounters
-/// @param byServer whether no client or caller asked for it: the end of a session, the cleanup of a
-///   container or TTL znode, or an operator's change of a tenant
+/// @param byServer whether no client or admin API caller requested it: a session close, the cleanup
+///     of a container or TTL znode, or the operator's change of a tenant
 public record Operation(
         Position position, TxnHeader header, String path, Txn txn, boolean byServer) {
 

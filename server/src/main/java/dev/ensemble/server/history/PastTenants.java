@@ -27,7 +27,7 @@ final class PastTenants {
         this.past = past;
     }
 
-    /// Returns an old znode with the ACL that stands for its old one today.
+    /// Returns an old znode with its ACL translated to the tenant's current identities.
     @Nullable ZnodeState translate(String path, @Nullable ZnodeState then) throws IOException {
         Tenant now = view.tree().tenants().containing(path);
         if (then == null || now == null || now.path().equals(path)) {

@@ -16,12 +16,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The znodes that have changed since a zxid, as they were then. Any other znode is as it is now.
+/// The znodes that have changed since a zxid, as they were at that zxid. All other znodes are
+/// unchanged.
 ///
-/// A subtree can be larger than the heap that a question may use. So an instance is a window: it
-/// keeps the first paths in some order, and [#next] says where the following window begins.
+/// A subtree can exceed the heap that a query may use. So an instance is a window: it keeps the
+/// first paths in a given order, and [#next] returns where the following window begins.
 public final class PastZnodes {
-    /// Each znode directly before its subtree.
+    /// Sorts each znode directly before its subtree.
     public static final Comparator<String> PARENTS_FIRST = PastZnodes::comparePaths;
 
     public static final Comparator<String> CHILDREN_FIRST = PARENTS_FIRST.reversed();
@@ -49,7 +50,7 @@ public final class PastZnodes {
         private int childrenCreated;
         private int version;
 
-        /// Whether the path exists at neither end of the zxid's interval.
+        /// Whether the path exists at neither end of the interval that contains the zxid.
         private boolean isTransient;
     }
 

@@ -1,8 +1,8 @@
 package dev.ensemble.server.history;
 
-/// The place of an operation in the log.
+/// The position of an operation in the log.
 ///
-/// @param index its number within the transaction
+/// @param index its index within the transaction
 public record Position(long zxid, int index) implements Comparable<Position> {
     public static final Position END = new Position(Long.MAX_VALUE, 0);
 

@@ -5,7 +5,7 @@ import dev.ensemble.server.tree.Paths;
 
 import java.io.IOException;
 
-/// The znodes that a question is about.
+/// The znodes that a query covers.
 public record Scope(String path, Depth depth) {
     public enum Depth {
         ZNODE,
@@ -41,7 +41,7 @@ public record Scope(String path, Depth depth) {
         return found[0];
     }
 
-    /// The members change these znodes without an operation in the log.
+    /// Members change these znodes without an operation in the log.
     private static boolean isDerived(String path) {
         return Paths.isSystem(path)
                 && (path.equals(Paths.CONFIG) || path.endsWith("/zookeeper_stats"));

@@ -12,11 +12,11 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
 
-/// The steps that return a subtree to a zxid. They follow from history and these values alone, so a
-/// plan needs no storage, survives a change of leader, and can be applied again after an
+/// The steps that revert a subtree to a zxid. They are derived from history and these values alone,
+/// so a plan needs no storage, survives a leader change, and can be applied again after an
 /// interruption.
 ///
-/// Missing znodes are created, missing ancestors included. Ephemeral znodes and `/zookeeper` are
+/// Missing znodes are created, including missing ancestors. Ephemeral znodes and `/zookeeper` are
 /// never touched.
 ///
 /// @param planZxid the version of the tree that the plan was made for
@@ -37,18 +37,18 @@ public record Undo(String path, long toZxid, long planZxid, boolean overwrite, b
 
         default void kept(Kept reason) {}
 
-        /// Takes a znode that has another kind now, whether or not a step resets it.
+        /// Called for a znode whose kind has changed, whether or not a step resets it.
         default void otherKind(String path, ZnodeState then, ZnodeState now) {}
 
-        /// Takes a step that must be skipped, since its znode has changed since the plan.
+        /// Called for a step that must be skipped because its znode has changed since the plan.
         default void outdated(Edit edit) {}
     }
 
     /// Returns whether a step belongs to the first phase, which is applied children first. The
     /// other steps follow, parents first.
     ///
-    /// A change of kind creates a subtree again. So it must follow all changes in that subtree,
-    /// which would take it for a newer write, and precede the creates, which make it larger.
+    /// A change of kind recreates a subtree. So it must follow all changes in that subtree, which
+    /// would mistake it for a newer write, and precede the creates, which enlarge the subtree.
     public static boolean changesExisting(Edit edit) {
         return !(edit instanceof Edit.Create || edit instanceof Edit.RaiseCounter);
     }
@@ -107,7 +107,7 @@ public record Undo(String path, long toZxid, long planZxid, boolean overwrite, b
                 unlessOutdated(entry, restore(znode, then, entry), out);
             }
         } else if (!then.isEphemeral()) {
-            // An application may have created the znode again, with its sequence numbers at 0.
+            // An application may have recreated the znode, with its sequence counter at 0.
             if (!now.isEphemeral() && entry.deletedChildrenCreated > now.childrenCreated()) {
                 out.edit(new Edit.RaiseCounter(znode, entry.deletedChildrenCreated));
             }
@@ -137,7 +137,7 @@ public record Undo(String path, long toZxid, long planZxid, boolean overwrite, b
         if (otherKind) {
             var step = new Edit.SetKind(znode, then.owner());
             if (then.owner() == Owner.NONE) {
-                out.edit(step); // Cannot cost a newer value, unlike a container or a TTL.
+                out.edit(step); // Unlike a container or TTL, this cannot lose a newer value.
             } else {
                 unlessOutdated(entry, step, out);
             }
@@ -145,7 +145,7 @@ public record Undo(String path, long toZxid, long planZxid, boolean overwrite, b
     }
 
     /// The counters continue from the deletion, not from `toZxid`. Clients have seen the numbers in
-    /// between, and one version must not stand for two values.
+    /// between, and one version must not identify two values.
     private static Edit restore(String znode, ZnodeState then, PastZnodes.Entry entry) {
         int version =
                 entry.deletedVersion > Math.max(0, then.version())

@@ -13,19 +13,19 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// Finds out who wrote, from the stamps in the log: see [ClientStamp].
+/// Determines the client behind each write from the stamps in the log: see [ClientStamp].
 final class Writers {
     private final Set<Long> sessions;
     private final Map<Long, String> stamps = new HashMap<>();
     private long epoch;
     private long bytesSeen;
 
-    /// @param sessions those that will be asked for
+    /// @param sessions the sessions that will be looked up
     Writers(Set<Long> sessions) {
         this.sessions = sessions;
     }
 
-    /// Notes the next transaction of the log.
+    /// Processes the next transaction of the log.
     void accept(LogEntry entry) {
         if (Zxid.epoch(entry.zxid()) != epoch) {
             epoch = Zxid.epoch(entry.zxid());
@@ -43,7 +43,8 @@ final class Writers {
         return stamp == null ? null : ClientStamp.decode(stamp);
     }
 
-    /// Returns the writers as of a zxid. Looks back in growing steps, as far as a stamp can apply.
+    /// Returns the writers as of a zxid. Searches backward in growing steps, as far as a stamp can
+    /// apply.
     static Writers before(HistoryView view, long zxid, Set<Long> sessions) throws IOException {
         var found = new Writers(sessions);
         long limit =

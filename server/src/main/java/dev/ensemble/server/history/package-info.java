@@ -1,6 +1,6 @@
-/// Answers questions from a member's history, in bounded memory: what changed and who did it
+/// Runs queries on a member's history in bounded memory: what changed and who changed it
 /// ([ChangeLog]), what the znodes were at a zxid ([PastZnodes]), and what an undo must do ([Undo]).
-/// Knows neither HTTP nor who asks.
+/// Independent of HTTP and of the caller's identity.
 @NullMarked
 package dev.ensemble.server.history;
 

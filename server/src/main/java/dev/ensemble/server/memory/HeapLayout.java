@@ -1,6 +1,6 @@
 package dev.ensemble.server.memory;
 
-/// What a heap of a given size sets aside, and what it has left for the tree and for clients. Every
+/// Divides a heap of a given size into reserves and the space for the tree and for clients. Every
 /// capacity check uses this arithmetic, so that it agrees with the member that gets the data.
 ///
 /// @param heapBytes the maximum heap size, as in `-Xmx`
@@ -19,10 +19,10 @@ public record HeapLayout(long heapBytes) {
     /// Heap of a watch whose path other clients watch too.
     private static final int SHARED_WATCH_BYTES = 40;
 
-    /// The objects of an idle member.
+    /// Heap of an idle member.
     private static final long IDLE_BYTES = 7 * MIB;
 
-    /// What the clients of one member keep for as long as they are connected.
+    /// The resources that the clients of one member hold while they are connected.
     public record Clients(long watches, long plaintextConnections, long tlsConnections) {
         public static final Clients NONE = new Clients(0, 0, 0);
 
@@ -32,8 +32,8 @@ public record HeapLayout(long heapBytes) {
                     + tlsConnections * TLS_BYTES;
         }
 
-        /// Returns clients that need the heap that these need at best: if they all watch the same
-        /// paths, and none uses TLS.
+        /// Returns an equivalent of these clients in the best case: they all watch the same paths,
+        /// and none uses TLS.
         public Clients atBest() {
             return new Clients(
                     watches * SHARED_WATCH_BYTES / TYPICAL_WATCH_BYTES,
@@ -63,8 +63,8 @@ public record HeapLayout(long heapBytes) {
         return enough * MIB;
     }
 
-    /// Returns the size of the largest tree that fits beside these clients, and beside those that
-    /// they are joined by when another member restarts. Negative if the clients alone do not fit.
+    /// Returns the size of the largest tree that fits beside these clients and those that fail over
+    /// when another member restarts. Negative if the clients alone do not fit.
     public long treeCapacity(Clients clients) {
         return treeCapacity() - withFailover(clients.bytes());
     }
@@ -75,7 +75,7 @@ public record HeapLayout(long heapBytes) {
     }
 
     /// When one of three members restarts, each of the others gets half of its clients. Watches are
-    /// admitted up to nine tenths of their room.
+    /// admitted up to 90% of their share.
     private static long withFailover(long clientBytes) {
         return clientBytes / 3 * 5;
     }
@@ -87,8 +87,8 @@ public record HeapLayout(long heapBytes) {
         return heapBytes - jvmBytes - diagnosisBytes() - replicationBytes();
     }
 
-    /// Returns the heap for the queues of replication. They need room for a few transactions of the
-    /// largest size, and get no faster beyond 64 MiB.
+    /// Returns the heap for the replication queues. They need room for a few transactions of the
+    /// maximum size, and more than 64 MiB does not improve throughput.
     long replicationBytes() {
         return atMost(Math.clamp(heapBytes / 32, 8 * MIB, 64 * MIB), 8);
     }

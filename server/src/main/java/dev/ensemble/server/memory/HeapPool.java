@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// The heap that the tree and the clients of one member share (safety rule 17).
 ///
 /// Memory that **stays** is admitted until only the working reserve is left: znodes by the leader,
-/// connections and watches by this member. Memory that **drains** has the rest, and gets
-/// back-pressure: half of it is for old versions of the tree, half for requests and replies. So the
-/// limits of the shares move, and every one of them is computed here.
+/// connections and watches by this member. Memory that **drains** gets the rest, under
+/// back-pressure: half for old versions of the tree, half for requests and replies. The limits of
+/// the shares are therefore dynamic, and all of them are computed here.
 ///
 /// Thread-safe. The counters change once per batch of transactions or per chunk of memory, never
 /// per request.
@@ -25,8 +25,8 @@ public final class HeapPool {
     private final AtomicLong recentEventsBytes = new AtomicLong();
 
     /// @param workingBytes what is always left for memory that drains
-    /// @param minConnectionsBytes what connections may use however large the tree is, so that
-    ///   somebody can connect and delete znodes
+    /// @param minConnectionsBytes what connections may use however large the tree is, so that a
+    ///     client can still connect and delete znodes
     public HeapPool(long sizeBytes, long workingBytes, long minConnectionsBytes) {
         this.sizeBytes = sizeBytes;
         this.workingBytes = workingBytes;
@@ -56,7 +56,8 @@ public final class HeapPool {
         return tree;
     }
 
-    /// What only older versions of the tree refer to: those kept for a checkpoint or a snapshot.
+    /// Heap that only older versions of the tree refer to: those kept for a checkpoint or a
+    /// snapshot.
     public MemoryShare oldVersions() {
         return oldVersions;
     }
@@ -71,7 +72,7 @@ public final class HeapPool {
         return requests;
     }
 
-    /// Returns the present usage and limit of everything that clients need, for the metrics.
+    /// Returns the current usage and limit of all client memory, for the metrics.
     MemoryShare clientsTotal() {
         var total =
                 new MemoryShare(
@@ -89,7 +90,7 @@ public final class HeapPool {
     }
 
     /// Longer queues of requests and replies would help no client, and a single request must stay
-    /// small enough for the other members to take it.
+    /// small enough for the other members to accept it.
     private long requestsLimit() {
         long most = Math.max(sizeBytes / 5, workingBytes / 2);
         return Math.min(drainingBytes(tree.usedBytes()) / 2, most);
@@ -105,7 +106,7 @@ public final class HeapPool {
         return Math.max(free, minConnectionsBytes);
     }
 
-    /// Returns the limit of [#connections], less what old versions have yet to release of it.
+    /// Returns the limit of [#connections], minus the part that old versions still occupy.
     public long admissionLimit() {
         long borrowed = Math.max(0, oldVersions.usedBytes() - workingBytes / 2);
         return Math.max(connectionsLimit() - borrowed, minConnectionsBytes);

@@ -6,11 +6,11 @@ import java.util.List;
 
 /// The heap and the direct memory of one member. Created once at startup and passed by constructor.
 ///
-/// Whatever a client or a peer can make grow is charged to a share before it is allocated.
-/// Replication has shares of its own, so neither clients nor the tree can take what it needs.
+/// Any memory that a client or a peer can cause to grow is charged to a share before it is
+/// allocated. Replication has its own shares, so neither clients nor the tree can starve it.
 ///
 /// @param pool heap for the tree and for clients
-/// @param diagnosisBytes heap for the records of diagnosis
+/// @param diagnosisBytes heap for diagnostic records
 /// @param replication heap for the recent log and the queues to the disk and to other members
 /// @param replicationDirect direct memory for the buffers of the log and of the links
 /// @param clientsDirect direct memory for the socket buffers of client connections
@@ -27,7 +27,6 @@ public record MemoryBudget(
         return of(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
     }
 
-    /// Returns the budget for a maximum heap size and a limit of direct memory.
     public static MemoryBudget of(long heapBytes, long directBytes) {
         var heap = new HeapLayout(heapBytes);
         // The JVM's default limit of direct memory equals the heap size, which is more than a
@@ -45,7 +44,7 @@ public record MemoryBudget(
                         "clients_direct", "direct memory for clients", direct - replicationDirect));
     }
 
-    /// Returns what the metrics report.
+    /// Returns the shares that the metrics report.
     public List<MemoryShare> shares() {
         return List.of(
                 pool.tree(),

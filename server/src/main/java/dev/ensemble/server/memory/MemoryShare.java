@@ -61,7 +61,7 @@ public final class MemoryShare {
         usedBytes.addAndGet(-bytes);
     }
 
-    /// Publishes the usage of a share that has a single owner, which counts for itself.
+    /// Publishes the usage of a share whose single owner does its own accounting.
     public void setUsedBytes(long bytes) {
         usedBytes.set(bytes);
     }

@@ -6,14 +6,14 @@ import dev.ensemble.server.store.state.CurrentFolders;
 import java.io.IOException;
 import java.util.List;
 
-/// The directories `aside.*`: state and logs that a member no longer uses, and that may hold writes
-/// which exist nowhere else. Only people delete them (safety rule 22).
+/// The directories `aside.*`: checkpoints and logs that a member no longer uses, and that may hold
+/// writes which exist nowhere else. Only an administrator deletes them (safety rule 22).
 final class AsideFiles {
     static final String PREFIX = "aside.";
 
     private AsideFiles() {}
 
-    /// Moves all state and logs aside, including the [SuspectFiles].
+    /// Moves all checkpoints and logs aside, including the [SuspectFiles].
     static void moveAll(Disk disk) throws IOException {
         for (String name : disk.list(Disk.ROOT)) {
             if (CurrentFolders.isData(name)) {

@@ -41,8 +41,8 @@ import java.util.zip.Inflater;
 /// Reads and writes backups: one version of the tree in one file. It contains every transaction up
 /// to its zxid and none after it. The format is described in `docs/dev/storage.md`.
 ///
-/// A backup is either read completely or refused with a [DamagedException]. Each chunk and the
-/// whole file have a checksum, and the resulting tree must have the zxid and the digest of the
+/// A backup is either read completely or rejected with a [DamagedException]. Each chunk and the
+/// whole file have a checksum, and the resulting tree must match the zxid and the digest in the
 /// header.
 public final class BackupFile {
     /// Header of a backup.
@@ -65,7 +65,6 @@ public final class BackupFile {
             int znodes,
             int sessions,
             int member) {
-        /// Returns the header for a tree.
         public static Header of(Tree tree, int member, long timeMillis) {
             return new Header(
                     tree.ensemble().id(),
@@ -109,7 +108,7 @@ public final class BackupFile {
         }
     }
 
-    /// Header and content of a backup whose checksums are right.
+    /// Header and content of a backup whose checksums match.
     public record Content(Header header, Tree tree) {}
 
     private static final KeyValueFile FILE = new KeyValueFile("backup");
@@ -215,7 +214,7 @@ public final class BackupFile {
 
     /// Reads only the header.
     ///
-    /// @throws DamagedException if this is no backup, or the header is damaged
+    /// @throws DamagedException if this is not a backup, or the header is corrupt
     public static Header header(InputStream from) throws IOException {
         try {
             return header(new DataInputStream(from));
@@ -240,7 +239,7 @@ public final class BackupFile {
     /// Reads a whole backup.
     ///
     /// @param key for the new tree
-    /// @throws DamagedException if the backup is damaged
+    /// @throws DamagedException if the backup is corrupt
     /// @throws StoreException if only a later release can read it
     /// @throws HeapTooSmallException if the backup is intact, but too large to load
     public static Content read(InputStream from, HashKey key, HeapCheck heap) throws IOException {
@@ -291,7 +290,7 @@ public final class BackupFile {
         }
     }
 
-    /// Checks that the tree is the one that the header describes.
+    /// Checks that the tree matches the header.
     static void check(Header header, Tree tree) throws IOException {
         if (tree.zxid() != header.zxid() || !tree.ensemble().id().equals(header.ensembleId())) {
             throw new DamagedException(
@@ -318,7 +317,7 @@ public final class BackupFile {
     private static byte[] chunk(DataInputStream in, int length) throws IOException {
         int packedLength = in.readInt();
         int checksum = in.readInt();
-        // Compression never makes data much longer, so this limits what a damaged length can
+        // Compression never makes data much longer, so this limits what a corrupt length can
         // allocate.
         if (length < 0
                 || length > MAX_CHUNK_BYTES
@@ -373,7 +372,7 @@ public final class BackupFile {
             try {
                 loader.accept(StateCodec.change(key, value));
             } catch (IllegalArgumentException e) {
-                // The checksum is right, so a later release must have written this entry.
+                // The checksum matches, so a later release must have written this entry.
                 throw new StoreException(
                         "the backup cannot be read: "
                                 + e.getMessage()

@@ -37,7 +37,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/// Creates a member's data folder from a backup. The member is the only voter of a new ensemble,
+/// Creates a member's data directory from a backup. The member is the only voter of a new ensemble,
 /// which other members can join.
 ///
 /// The new data is written and read back beside the existing data, which stays usable until then
@@ -45,12 +45,13 @@ import java.util.function.LongSupplier;
 /// directory has the file `restoring` and no `identity`. No member starts on it, and the next
 /// restore completes the work.
 public final class BackupRestore {
-    /// Marker file: a restore has begun in this folder.
+    /// Marker file: a restore has begun in this directory.
     static final KeyValueFile MARKER = new KeyValueFile("restoring");
 
     private static final String DISTRUSTED = "distrusted";
 
-    /// The new data until it is verified. A start deletes what an interrupted restore left here.
+    /// Holds the new data until it is verified. Startup deletes what an interrupted restore left
+    /// here.
     private static final String STAGED_STATE = "restore.state.tmp";
 
     private static final String STAGED_LOG = "restore.log.tmp";
@@ -60,12 +61,13 @@ public final class BackupRestore {
     /// @param ensembleId id of the new ensemble
     /// @param self the member as declared in its configuration file
     /// @param afterEpoch clients may have seen zxids up to this epoch; the new ensemble begins with
-    ///   a later one
-    /// @param recoveryId id of the restore. If present, existing data in the folder is set aside,
-    ///   and a repeated call with the same id changes nothing. If null, the folder must be empty
+    ///     a later one
+    /// @param recoveryId id of the restore. If present, existing data in the directory is set
+    ///     aside, and a repeated call with the same id changes nothing. If null, the directory must
+    ///     be empty
     /// @param keepsSessions whether sessions and their ephemeral znodes are kept. Only valid if
-    ///   nothing happened after the backup
-    /// @param together the members that all begin with these data; null if this one begins alone
+    ///     nothing happened after the backup
+    /// @param together the members that all start from this data; null if this one starts alone
     public record Target(
             String ensembleId,
             QuorumConfig.Server self,
@@ -82,7 +84,7 @@ public final class BackupRestore {
             this(ensembleId, self, afterEpoch, recoveryId, false);
         }
 
-        /// Creates a target for a member that begins alone.
+        /// Creates a target for a member that starts alone.
         public Target(
                 String ensembleId,
                 QuorumConfig.Server self,
@@ -105,8 +107,8 @@ public final class BackupRestore {
 
     /// Result of a restore.
     ///
-    /// @param zxid of the restored state, in a new epoch; 0 if nothing was done
-    /// @param done false if the folder already contains the result of the same restore
+    /// @param zxid of the restored checkpoint, in a new epoch; 0 if nothing was done
+    /// @param done false if the directory already contains the result of the same restore
     public record Outcome(long zxid, int znodes, int endedSessions, boolean done) {}
 
     private final Disk disk;
@@ -127,11 +129,11 @@ public final class BackupRestore {
         return List.of(MARKER.name(), STAGED_STATE, STAGED_LOG).contains(name);
     }
 
-    /// Restores a backup into a data folder.
+    /// Restores a backup into a data directory.
     ///
-    /// @param stateFolder folder for the state
-    /// @param logFolder folder for everything else; the same one unless `dataLogDir` is set
-    /// @throws StoreException if the folder is in use, or must be empty and is not
+    /// @param stateFolder directory for the checkpoint
+    /// @param logFolder directory for everything else; the same one unless `dataLogDir` is set
+    /// @throws StoreException if the directory is in use, or must be empty and is not
     public static Outcome restore(
             Path stateFolder,
             Path logFolder,
@@ -184,7 +186,7 @@ public final class BackupRestore {
         if (recoveryId != null) {
             new QuorumLossRecovery(recoveryId, myid, Zxid.NONE).markDone(disk);
         }
-        // Everything else is on disk. With this file the member can start.
+        // Everything else is on disk. This file allows the member to start.
         IdentityFile.write(
                 disk,
                 new MemberIdentity(
@@ -217,7 +219,7 @@ public final class BackupRestore {
         }
     }
 
-    /// Returns the highest epoch that the existing data knows; 0 if there is none to read.
+    /// Returns the highest epoch in the existing data; 0 if none can be read.
     private long acceptedEpoch() throws IOException {
         try {
             return disk.exists(EpochsFile.NAME) ? EpochsFile.read(disk).accepted() : 0;
@@ -256,7 +258,7 @@ public final class BackupRestore {
         }
     }
 
-    /// Writes the new state and log under temporary names, and reads the state back.
+    /// Writes the new checkpoint and log under temporary names, and reads the checkpoint back.
     private void stage(Tree restored) throws IOException {
         try {
             deleteStaged();
@@ -280,16 +282,17 @@ public final class BackupRestore {
     }
 
     /// Renames existing data to `aside.*`. After an interruption that may include restored data,
-    /// which cannot be told from the original.
+    /// which cannot be distinguished from the original.
     private void putAside() throws IOException {
-        // The identity goes first. A member that found the rest missing would rejoin as empty.
+        // The identity is deleted first. A member that found the rest missing would rejoin as
+        // empty.
         disk.delete(IdentityFile.FILE.name());
         disk.syncFolder(Disk.ROOT);
         disk.delete(CurrentFolders.FILE.name());
         AsideFiles.moveAll(disk);
     }
 
-    /// Makes the staged data the member's, except for the identity.
+    /// Moves the staged data into place. Does not write the identity.
     private void install(long epoch, long timeMillis) throws IOException {
         var current = new CurrentFolders(1, 1);
         disk.rename(STAGED_STATE, current.stateFolder());
@@ -299,17 +302,17 @@ public final class BackupRestore {
             disk.delete(EpochsFile.NAME); // A valid file stays until it has the higher epoch.
         }
         disk.syncFolder(Disk.ROOT);
-        // Members that begin together share a tree that does not depend on the clock. The accepted
-        // epoch does, and the first leader takes a higher one.
+        // Members that start together share a tree that does not depend on the clock. The accepted
+        // epoch does, and the first leader chooses a higher one.
         EpochsFile.write(disk, new Epochs(Math.max(epoch, Zxid.clockEpoch(timeMillis)), epoch));
         current.write(disk);
     }
 
     /// Returns the tree of the new ensemble, with this member as the only one.
     ///
-    /// Closes all sessions unless `keepsSessions` is set. A client whose session continued would
-    /// miss znodes that it created after the backup and find others that it deleted; with the end
-    /// of its session it knows that it must start again.
+    /// Closes all sessions unless `keepsSessions` is set. A client whose session survived would
+    /// miss znodes that it created after the backup and find others that it deleted; the session
+    /// expiry tells it to start over.
     ///
     /// The new transactions take their epoch from the clock, so that no zxid is reused that clients
     /// have seen since the backup or after an earlier restore.
@@ -326,12 +329,12 @@ public final class BackupRestore {
         return firstTree(backup, target, only, timeMillis);
     }
 
-    /// Returns the configuration of an ensemble whose members all begin with the same data, without
-    /// a word between them.
+    /// Returns the configuration of an ensemble whose members all start from the same data, without
+    /// communicating.
     ///
-    /// Each incarnation is a hash of everything that must be equal. If two hosts were given other
-    /// data, each of these members takes the other for one with a replaced disk, whose votes do not
-    /// count.
+    /// Each incarnation is a hash of everything that must be equal. If two hosts were given
+    /// different data, each member treats the other as having a replaced disk, and ignores its
+    /// votes.
     private static QuorumConfig commonBeginning(Tree backup, Target target, QuorumConfig together) {
         var members = new TreeMap<Integer, QuorumConfig.Server>();
         String beginning =
@@ -366,7 +369,7 @@ public final class BackupRestore {
                             .digest(text.getBytes(StandardCharsets.UTF_8));
             return Math.max(1, ByteBuffer.wrap(sum).getLong() >>> 1);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // Every JVM has it.
+            throw new IllegalStateException(e); // Every JVM has this algorithm.
         }
     }
 
@@ -397,7 +400,7 @@ public final class BackupRestore {
         return tree.finish();
     }
 
-    /// Stores the tree. {@return its checksum, see [WholeState]}
+    /// Stores the tree and returns its checksum, see [WholeState].
     private long store(Tree restored) throws IOException {
         disk.makeFolder(STAGED_STATE);
         long checksum;
@@ -409,7 +412,7 @@ public final class BackupRestore {
         return checksum;
     }
 
-    /// Reads the stored state, and checks that it is what was written.
+    /// Reads the checkpoint back, and checks that it matches what was written.
     private void verify(Tree restored, long checksum) throws IOException {
         try (StateEngine engine = opener.open(STAGED_STATE)) {
             if (StateStore.storedZxid(engine) != restored.zxid()

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 
-/// The state and the log that a member uses. The file `CURRENT` names them, but is believed only if
-/// the directories agree: a start deletes the others.
+/// The checkpoint and the log that a member uses. The file `CURRENT` names them, but is trusted
+/// only if the directories agree with it, because startup deletes the others.
 ///
 /// @param defect why the file was not used; null if it was
 record DataFolders(CurrentFolders current, @Nullable String defect) {
@@ -67,7 +67,8 @@ record DataFolders(CurrentFolders current, @Nullable String defect) {
         return disk.list(folder).stream().anyMatch(Segment::isName);
     }
 
-    /// Returns the number of the complete state with the highest zxid, or else an unused number.
+    /// Returns the number of the complete checkpoint with the highest zxid, or else an unused
+    /// number.
     private static long newestState(Disk disk, StateEngine.Opener opener) throws IOException {
         long best = CurrentFolders.nextStateNumber(disk);
         long bestZxid = Zxid.NONE;
@@ -81,7 +82,7 @@ record DataFolders(CurrentFolders current, @Nullable String defect) {
         return best;
     }
 
-    /// Returns the zxid of a state, which is written last; 0 if it is incomplete or corrupt.
+    /// Returns the zxid of a checkpoint, which is written last; 0 if it is incomplete or corrupt.
     static long stateZxid(StateEngine.Opener opener, String folder) throws IOException {
         try (StateEngine engine = opener.openReadOnly(folder)) {
             return StateStore.storedZxid(engine);

@@ -44,9 +44,9 @@ import java.util.function.LongSupplier;
 final class DataRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(DataRecovery.class);
 
-    /// What stays the same for all loads of a start.
+    /// The context shared by all loads during one startup.
     ///
-    /// @param known state that this process has stored in the directory; null if it has not
+    /// @param known the tree that this process has stored in the directory; null if it has not
     record Context(
             Disk disk,
             StateEngine.Opener opener,
@@ -65,7 +65,7 @@ final class DataRecovery {
     private final List<String> warnings;
     private final List<String> defects = new ArrayList<>();
 
-    /// @param warnings receives the messages for the operator
+    /// @param warnings receives the messages for the administrator
     DataRecovery(Context context, List<String> warnings) {
         this.context = context;
         this.disk = context.disk();
@@ -82,7 +82,8 @@ final class DataRecovery {
         CurrentFolders current = folders.current();
         Truncation.finish(disk, current.logFolder());
         if (EpochsFile.isFromEarlierRelease(disk)) {
-            // After a rollback, that release may have truncated the log without moving the marker.
+            // After a rollback, the earlier release may have truncated the log without moving the
+            // marker.
             EndMarker.discard(disk, current.logFolder());
         }
         StateStore state = openCheckpoint(current);
@@ -216,7 +217,7 @@ final class DataRecovery {
         LogDamage cut = scan.damage(epochs.current(), epochs.syncedZxid());
         long lastEpoch = cut != null ? cut.epoch() : Zxid.epoch(scan.end());
         if (stored != null && lastEpoch == 0) {
-            cut = null; // No leader has synchronised this member, so it has acknowledged nothing.
+            cut = null; // No leader has synchronized this member, so it has acknowledged nothing.
         }
         if (stored != null && lastEpoch > stored.accepted()) {
             defects.add(
@@ -225,7 +226,8 @@ final class DataRecovery {
             stored = null;
         }
         if (stored == null) {
-            // A lone server may use an epoch again that it accepted later: it has no transaction.
+            // A single server may reuse a later epoch that it had accepted, since that epoch has no
+            // transaction.
             epochs = new Epochs(lastEpoch, Zxid.epoch(scan.end()));
         }
         boolean hasLostEntries = cut != null && cut.provenZxid() > scan.end();
@@ -340,7 +342,8 @@ final class DataRecovery {
     }
 
     /// Takes a new incarnation, so that the member counts for no quorum until it is readmitted
-    /// (safety rule 7). It keeps its data. A crash before `epochs` is written repeats this.
+    /// (safety rule 7). It keeps its data. After a crash before `epochs` is written, this runs
+    /// again.
     private MemberIdentity reincarnate(MemberIdentity was) throws IOException {
         disk.delete(EpochsFile.NAME);
         disk.syncFolder(Disk.ROOT);
@@ -389,8 +392,8 @@ final class DataRecovery {
         return defects.isEmpty() ? "the end of the log is missing" : String.join("; ", defects);
     }
 
-    /// Reads the start numbers of other members. If the file is corrupt, the member starts to
-    /// collect them again; its own data is not affected.
+    /// Reads the start counters of other members. If the file is corrupt, the member collects them
+    /// again; its own data is not affected.
     private StartCounters seenStarts() throws IOException {
         try {
             return StartsFile.read(disk);
@@ -403,7 +406,7 @@ final class DataRecovery {
         try {
             return entry.payload().txn();
         } catch (IllegalArgumentException e) {
-            // The checksum is right, so a later release must have written this entry.
+            // The checksum matches, so a later release must have written this entry.
             throw new StoreException(
                     "the transaction "
                             + Zxid.text(entry.zxid())

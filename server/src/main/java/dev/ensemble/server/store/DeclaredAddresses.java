@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// The file `declared`: the members' addresses in the configuration file with which this disk has
-/// run, each as `host:port`. Other addresses at a later start show that the disk was moved or
+/// run, each as `host:port`. Different addresses at a later start show that the disk was moved or
 /// copied.
 public final class DeclaredAddresses {
     private static final KeyValueFile FILE = new KeyValueFile("declared");
     private static final String ADDRESSES = "addresses";
 
-    /// These name another host wherever they are used.
+    /// These addresses mean a different host on each machine.
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
     private DeclaredAddresses() {}

@@ -58,7 +58,7 @@ public final class DiskClone {
             long afterEpoch) {}
 
     public sealed interface Outcome {
-        /// The directory belongs to the new ensemble already, and was not changed.
+        /// The directory already belongs to the new ensemble, and was not changed.
         record AlreadyDone() implements Outcome {}
 
         /// The ensemble id was not changed together with the addresses. Nothing was done.
@@ -105,7 +105,7 @@ public final class DiskClone {
     }
 
     /// @param own the member's directories
-    /// @throws StoreException if a directory is in use, or holds something else than a copy
+    /// @throws StoreException if a directory is in use, or holds something other than a copy
     public static Outcome run(
             DiskCopy own, Request request, Consumer<String> warnings, long timeMillis)
             throws IOException {
@@ -281,7 +281,7 @@ public final class DiskClone {
         }
     }
 
-    /// Makes an empty member that knows its ensemble, so that it never forms one.
+    /// Creates an empty member that knows its ensemble id, so that it never forms a new ensemble.
     private Outcome join(boolean holdsCopy) throws IOException {
         Disk disk = begin(holdsCopy);
         // An interrupted run may have begun to make this member the seed.
@@ -317,7 +317,8 @@ public final class DiskClone {
         MARKER.write(log, Map.of());
         BackupRestore.MARKER.write(log, Map.of());
         if (holdsCopy) {
-            // The identity goes first. A member that found the rest missing would rejoin as empty.
+            // The identity is moved first. A member that found the rest missing would rejoin as
+            // empty.
             log.rename(IDENTITY, MOVING + "/" + IDENTITY);
             log.syncFolder(MOVING);
             log.syncFolder(Disk.ROOT);

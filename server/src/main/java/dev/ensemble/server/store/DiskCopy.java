@@ -17,11 +17,11 @@ import java.security.SecureRandom;
 ///
 /// @param logDirectory the same as `stateDirectory` unless the member had a `dataLogDir`
 public record DiskCopy(Path stateDirectory, Path logDirectory) {
-    /// @param tree with every entry of the log, since a member acks an entry before it learns that
-    ///   it is committed
+    /// @param tree includes every entry of the log, since a member acks an entry before it learns
+    ///     that it is committed
     /// @param epoch the highest that the member had accepted
     /// @param defect why the tree may lack transactions that the member had; null if it does not
-    /// @param isTrusted false if the tree may also hold what the ensemble did not
+    /// @param isTrusted false if the tree may also hold data that the ensemble did not
     /// @param hasUnreadableEnd whether the log ends with an interrupted write or a corrupt block
     record Content(
             String ensembleId,
@@ -78,7 +78,7 @@ public record DiskCopy(Path stateDirectory, Path logDirectory) {
         try {
             return log.exists(EpochsFile.NAME) ? EpochsFile.read(log).accepted() : 0;
         } catch (DamagedException _) {
-            return 0; // The epoch of the tree and the clock still bound the new one.
+            return 0; // The tree's epoch and the clock still bound the new epoch.
         }
     }
 

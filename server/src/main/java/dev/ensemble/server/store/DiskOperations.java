@@ -27,21 +27,21 @@ import java.util.function.LongSupplier;
 /// Performs the disk operations of a member in order. Consecutive appends to the log share one
 /// fsync.
 ///
-/// Used by one thread at a time, see [LogWriter], except for methods that say otherwise.
+/// Used by one thread at a time (see [LogWriter]), unless a method is documented otherwise.
 public final class DiskOperations implements Closeable {
     /// A job for the log thread.
     sealed interface Job {}
 
     public record MemberOp(long operationId, DiskOp op) implements Job {}
 
-    /// Deletes the part of the log that is no longer needed. The stored state was read back and
+    /// Deletes the part of the log that is no longer needed. The checkpoint was read back and
     /// contains everything up to `zxid`.
     public record TrimLog(long zxid) implements Job {}
 
     /// Creates missing files of the reserve.
     public record FillReserve() implements Job {}
 
-    /// Frees space of the reserve for the state, which found no space, if the log has enough left.
+    /// Frees reserved space for a checkpoint that ran out of space, if enough remains for the log.
     record FreeSpaceForState(long bytes) implements Job {}
 
     /// Work of another thread that needs the log or the file `epochs`.
@@ -60,7 +60,7 @@ public final class DiskOperations implements Closeable {
     ///
     /// @param truncations how often this process has truncated a log
     record LogContent(String folder, long truncations, List<SegmentCheck.Expected> segments) {
-        /// Returns what has become of a segment of `earlier`; null if it was deleted.
+        /// Returns the current version of a segment of `earlier`; null if it was deleted.
         SegmentCheck.@Nullable Expected find(LogContent earlier, SegmentCheck.Expected segment) {
             return segments.stream()
                     .filter(each -> folder.equals(earlier.folder))
@@ -147,7 +147,7 @@ public final class DiskOperations implements Closeable {
         return learnerNeeds;
     }
 
-    /// Returns the log folder in use. Any thread.
+    /// Returns the log directory in use. Any thread.
     String logFolder() {
         return current.logFolder();
     }
@@ -267,8 +267,8 @@ public final class DiskOperations implements Closeable {
         TxnLog empty = TxnLog.create(disk, next.logFolder(), zxid, options, randomIds, metrics);
         epochs.limitSynced(zxid);
         next.write(disk);
-        // The snapshot is in use from here on. A crash during the clean-up below leaves the rest to
-        // the next start.
+        // The snapshot is in use from here on. After a crash during the cleanup below, the next
+        // start finishes it.
         log.close();
         disk.delete(current.logFolder());
         log = empty;
@@ -282,7 +282,8 @@ public final class DiskOperations implements Closeable {
         return epochs.sequence();
     }
 
-    /// Writes the file `epochs` anew. Returns why that must wait, if the old file is still in use.
+    /// Rewrites the file `epochs`. If that must be postponed, returns the cause, and the old file
+    /// stays in use.
     Optional<IOException> rewriteEpochs() throws IOException {
         try {
             epochs.rewrite();
@@ -293,7 +294,7 @@ public final class DiskOperations implements Closeable {
         return Optional.empty();
     }
 
-    /// Writes the log's file `end` anew, like [#rewriteEpochs].
+    /// Rewrites the log's file `end`, like [#rewriteEpochs].
     Optional<IOException> rewriteEndMarker() throws IOException {
         return log.rewriteEndMarker();
     }
@@ -308,7 +309,7 @@ public final class DiskOperations implements Closeable {
         return new LogContent(current.logFolder(), truncations, log.expectedSegments());
     }
 
-    /// Stops appending to a damaged segment, unless the disk has no space for another one.
+    /// Stops appending to a corrupt segment, unless the disk has no space for another one.
     LogContent rollAfter(LogContent earlier, SegmentCheck.Expected damaged) throws IOException {
         LogContent now = logContent();
         SegmentCheck.Expected found = now.find(earlier, damaged);
@@ -318,8 +319,8 @@ public final class DiskOperations implements Closeable {
         return now;
     }
 
-    /// Deletes the oldest segment if a verified checkpoint covers a damaged one that is still
-    /// there. One at a time, since writes wait meanwhile. Returns whether it did.
+    /// Deletes the oldest segment if a corrupt one still exists and a verified checkpoint covers
+    /// it. Deletes only one per call, since writes wait meanwhile. Returns whether it did.
     boolean discardOldest(LogContent earlier, SegmentCheck.Expected damaged, long verifiedZxid)
             throws IOException {
         LogContent now = logContent();

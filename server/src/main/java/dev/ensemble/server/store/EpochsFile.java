@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /// Reads and writes the file `epochs`. An election waits for two writes of it, so a write takes
-/// only one sync, of a file that already has its space. Replacing a file would take three.
+/// only one sync of a preallocated file. Replacing the file would take three.
 ///
-/// The file has two slots, which are written in turn; the valid slot with the highest sequence
-/// number counts. A write that a crash interrupts therefore leaves the previous slot intact. Each
+/// The file has two slots, which are written alternately; the valid slot with the highest sequence
+/// number wins. A write that a crash interrupts therefore leaves the previous slot intact. Each
 /// slot contains its block twice, so that the loss of one disk block does not lose an accepted
 /// epoch.
 ///
-/// Version 1 of the file was plain text as in [KeyValueFile]. It can still be read, and the next
+/// Version 1 of the file is plain text as in [KeyValueFile]. It can still be read, and the next
 /// write replaces it.
 final class EpochsFile {
     static final String NAME = "epochs";
@@ -88,14 +88,14 @@ final class EpochsFile {
         }
     }
 
-    /// Stores epochs again and again. Reads the file only at the beginning: elections wait for
-    /// these writes, and the code that reads runs too seldom to be compiled.
+    /// Stores epochs repeatedly. Reads the file only once, because elections wait for these writes
+    /// and the code that reads runs too rarely to be JIT-compiled.
     ///
     /// Nothing else may write the file meanwhile.
     static final class Writer implements Closeable {
         private final Disk disk;
 
-        /// The last write; null if there is no file of the present version.
+        /// The last write; null if there is no file in the current format.
         private @Nullable SlotContent last;
 
         private Disk.@Nullable File file;
@@ -130,7 +130,7 @@ final class EpochsFile {
             last = next;
         }
 
-        /// Returns the number of the last write, or -1 if this file was never written.
+        /// Returns the sequence number of the last write, or -1 if this file was never written.
         long sequence() {
             return last == null ? -1 : last.sequence;
         }
@@ -150,7 +150,7 @@ final class EpochsFile {
             verify(disk, REWRITTEN, now.sequence + SLOTS);
         }
 
-        /// Replaces the file by the result of [#rewrite]. After a failure it must not be written.
+        /// Replaces the file with the result of [#rewrite]. After a failure it must not be written.
         void useRewritten() throws IOException {
             SlotContent was = Objects.requireNonNull(last);
             close();
@@ -160,7 +160,7 @@ final class EpochsFile {
             last = new SlotContent(was.sequence + SLOTS, was.epochs);
         }
 
-        /// Makes sure that the file claims no log beyond `zxid`, before the log is cut there.
+        /// Lowers the recorded synced zxid to at most `zxid`, before the log is truncated there.
         void limitSynced(long zxid) throws IOException {
             if (last != null && last.epochs.syncedZxid() > zxid) {
                 write(last.epochs.withSyncedAtMost(zxid));
@@ -192,17 +192,17 @@ final class EpochsFile {
         return newest.epochs;
     }
 
-    /// Returns whether the last start was one of an earlier release: every start writes the file.
+    /// Returns whether an earlier release ran last on this disk. Every start writes the file.
     static boolean isFromEarlierRelease(Disk disk) throws IOException {
         byte[] content = disk.exists(NAME) ? disk.read(NAME) : new byte[0];
         SlotContent newest = newest(content);
         return newest == null ? isVersion1(content) : newest.isFromEarlierRelease;
     }
 
-    /// Checks every block on the device, also those that a start could do without.
+    /// Checks every block on the device, including those that startup does not need.
     ///
     /// @param sequence number of the last write
-    /// @throws DamagedException if a block is not that of the last two writes
+    /// @throws DamagedException if a block does not match one of the last two writes
     static void verify(Disk disk, String name, long sequence) throws IOException {
         disk.evictFromCache(name);
         byte[] content = disk.read(name);
@@ -218,7 +218,7 @@ final class EpochsFile {
         }
     }
 
-    /// Prints the file, even if it is damaged. {@return whether it is valid}
+    /// Prints the file, even if it is corrupt. Returns whether it is valid.
     static boolean print(Disk disk, PrintWriter out) throws IOException {
         byte[] content = disk.read(NAME);
         if (content.length != SLOTS * SLOT_BYTES) {
@@ -304,7 +304,7 @@ final class EpochsFile {
                                             ? FILE.number(values, SYNCED, 16)
                                             : 0),
                             !values.containsKey(SYNCED));
-            // A block in the other slot's place was not written there, but misplaced by the disk.
+            // A block found in the wrong slot is a misdirected write by the disk.
             return at / SLOT_BYTES == slot(block.sequence) ? block : null;
         } catch (DamagedException _) {
             return null;

@@ -27,8 +27,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/// Prints the content of a member's data folder, for `ensemble inspect`. Works on damaged data and
-/// beside a running member, and changes nothing.
+/// Prints the content of a member's data directory, for `ensemble inspect`. Works on corrupt data
+/// and beside a running member, and changes nothing.
 ///
 /// The methods return whether everything that they read is intact.
 public final class Inspection {
@@ -36,9 +36,7 @@ public final class Inspection {
     private final FolderDisk disk;
     private final PrintWriter out;
 
-    /// Opens a data folder for inspection.
-    ///
-    /// @throws StoreException if `folder` is no data folder
+    /// @throws StoreException if `folder` is not a data directory
     public Inspection(Path folder, PrintWriter out) throws IOException {
         this.folder = folder;
         this.disk = FolderDisk.openReadOnly(folder);
@@ -59,7 +57,7 @@ public final class Inspection {
         }
     }
 
-    /// Prints identity, epochs and the names of the folders in use.
+    /// Prints identity, epochs and the names of the directories in use.
     public boolean identity() throws IOException {
         boolean good = true;
         for (String name :
@@ -187,7 +185,7 @@ public final class Inspection {
         }
     }
 
-    /// Returns a description of a transaction, without data of clients.
+    /// Returns a description of a transaction, without client data.
     private static String describe(Txn txn) {
         return switch (txn) {
             case Txn.Create create -> "create " + create.path();
@@ -210,7 +208,7 @@ public final class Inspection {
         };
     }
 
-    /// Prints a summary of the stored state.
+    /// Prints a summary of the checkpoint.
     ///
     /// @param znodes whether to print each znode too
     public boolean state(boolean znodes) throws IOException {
@@ -276,7 +274,7 @@ public final class Inspection {
         return counts[2] == 0;
     }
 
-    /// Returns the folder in use, or all folders of this kind if `CURRENT` cannot be read.
+    /// Returns the directory in use, or all directories of this kind if `CURRENT` cannot be read.
     private List<String> inForce(String kind) throws IOException {
         try {
             CurrentFolders current = CurrentFolders.read(disk);

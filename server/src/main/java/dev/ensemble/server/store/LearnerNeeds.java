@@ -12,18 +12,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Log and trees that this member keeps for learners that are behind. Nothing else keeps any for a
-/// learner, so a learner that is missing here costs neither disk nor memory.
+/// The log and the trees that this member keeps for lagging learners. Nothing else retains data for
+/// a learner, so one that is not listed here costs neither disk nor memory.
 ///
 /// | A learner that | needs |
 /// | --- | --- |
 /// | is fed from the log on disk | the log after the last transaction that it was sent |
-/// | was told to fetch a snapshot | that tree, until it has installed it, since a transfer may fail and begin again; and the log after the tree's zxid, which it gets next |
+/// | was told to fetch a snapshot | that tree, until it has installed it, since a transfer may fail and restart; and the log after the tree's zxid, which it gets next |
 /// | is in sync, is gone or follows another leader | nothing |
 ///
-/// The peer thread adds and removes needs. The link thread asks for trees, and the log thread asks
-/// what it may delete. On a disk that is nearly full the log thread deletes the log all the same,
-/// and the learner gets a snapshot.
+/// The peer thread adds and removes needs. The link thread looks up trees, and the log thread
+/// checks what it may delete. On a nearly full disk the log thread deletes the log regardless, and
+/// the learner gets a snapshot.
 public final class LearnerNeeds {
     /// A tree that a learner was told to fetch.
     ///
@@ -42,11 +42,11 @@ public final class LearnerNeeds {
         this.oldVersions = oldVersions;
     }
 
-    /// Keeps the log after `zxid`, and no longer an earlier part of it. A promised tree stays
-    /// unless the learner has reached it.
+    /// Keeps the log after `zxid`, and releases the part before it. A promised tree is kept unless
+    /// the learner has reached it.
     ///
     /// @return whether the learner continues a catch-up for which this log was kept: it has
-    ///   installed its snapshot, or has been sent earlier entries
+    ///     installed its snapshot, or has been sent earlier entries
     public boolean keepLog(int learner, long zxid) {
         Needs old = byLearner.get(learner);
         PromisedTree promised = old == null ? null : old.promised();

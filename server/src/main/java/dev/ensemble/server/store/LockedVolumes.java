@@ -8,17 +8,17 @@ import dev.ensemble.server.store.state.StateEngine;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// The data folder of a member, locked for this process. Its stored state may be on another volume
-/// than everything else.
+/// The data directory of a member, locked for this process. Its checkpoint may be on a separate
+/// volume.
 ///
 /// @param disk both volumes as one; closing it unlocks them
-/// @param stateOpener opens the stored state
+/// @param stateOpener opens the checkpoint
 record LockedVolumes(Disk disk, StateEngine.Opener stateOpener) {
-    /// @param stateFolder folder for the state
-    /// @param logFolder folder for everything else; the same one unless `dataLogDir` is set
-    /// @param trustEmptyLog whether an empty log volume beside a stored state means that the log
-    ///   was lost
-    /// @throws StoreException if a folder is in use, or if the two do not belong together
+    /// @param stateFolder directory for the checkpoint
+    /// @param logFolder directory for everything else; the same one unless `dataLogDir` is set
+    /// @param trustEmptyLog whether an empty log volume beside a checkpoint means that the log was
+    ///     lost
+    /// @throws StoreException if a directory is in use, or if the two do not belong together
     static LockedVolumes lock(Path stateFolder, Path logFolder, boolean trustEmptyLog)
             throws IOException {
         FolderDisk log = FolderDisk.lock(logFolder);

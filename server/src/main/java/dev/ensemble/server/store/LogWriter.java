@@ -21,13 +21,13 @@ import java.util.function.BooleanSupplier;
 /// reports when they are durable.
 ///
 /// Each turn handles everything that has arrived, so the cost per transaction falls as the load
-/// rises. After a failed write or fsync nothing is retried: the state of the disk is unknown then,
-/// and only a restart can read it.
+/// rises. A failed write or fsync is never retried: the state of the disk is then unknown until a
+/// restart reads it.
 ///
-/// The queue takes every operation at once, because the peer thread must not wait for a disk: a
-/// member that is silent loses its leader or its followers. Its memory is bounded at the sources. A
-/// leader sends a follower no more than the follower's disk can take, and a leader whose own disk
-/// is slow stops to commit, so its clients wait. From [#isFull] on they send nothing more.
+/// The queue never blocks, because the peer thread must not wait for a disk: a silent member loses
+/// its leader or its followers. Its memory is bounded at the sources. A leader sends a follower no
+/// more than the follower's disk can handle, and a leader whose own disk is slow stops committing,
+/// so its clients wait. Once [#isFull] is true, the sources send nothing more.
 public final class LogWriter implements AutoCloseable {
     /// Receives reports on the thread that has performed the operations: the log thread, or the one
     /// that has the turn.
@@ -35,8 +35,8 @@ public final class LogWriter implements AutoCloseable {
         /// Called when all operations with ids up to this one are durable.
         void persisted(long operationId);
 
-        /// Called if the disk failed or an operation was not valid. No operation is confirmed any
-        /// more, and the process must stop.
+        /// Called if the disk failed or an operation was invalid. No further operation is
+        /// confirmed, and the process must stop.
         void failed(Throwable cause);
     }
 
@@ -63,7 +63,7 @@ public final class LogWriter implements AutoCloseable {
     /// Held while disk operations are performed.
     private final ReentrantLock performing = new ReentrantLock();
 
-    /// Operations of the present turn. Used by the thread that has the turn.
+    /// Operations of the current turn. Used by the thread that has the turn.
     private List<DiskOperations.MemberOp> ofTurn = new ArrayList<>();
 
     /// Whether writes must wait for memory, see `OldVersions#mustDelayWrites`.
@@ -104,7 +104,7 @@ public final class LogWriter implements AutoCloseable {
         if (diskOperations.isInMemory()) {
             ofTurn.add(new DiskOperations.MemberOp(operationId, op));
         } else {
-            submit(operationId, op); // The sync begins while the turn goes on.
+            submit(operationId, op); // The sync begins while the turn continues.
         }
     }
 
@@ -133,8 +133,8 @@ public final class LogWriter implements AutoCloseable {
         }
         long bytes = bytes(jobs);
         try {
-            // Earlier operations are complete only then. The log thread itself may be the caller,
-            // in the middle of a batch.
+            // Earlier operations are complete only if no bytes are waiting. The caller may be the
+            // log thread itself, in the middle of a batch.
             if (!waitingBytes.compareAndSet(0, bytes)) {
                 return false;
             }
@@ -160,7 +160,7 @@ public final class LogWriter implements AutoCloseable {
         return true;
     }
 
-    /// Returns whether so much waits for the disk that sources should pause.
+    /// Returns whether so much data is waiting for the disk that sources should pause.
     public boolean isFull() {
         return waitingBytes.get() >= queueBytes;
     }
@@ -183,7 +183,7 @@ public final class LogWriter implements AutoCloseable {
 
     /// Deletes the part of the log that is no longer needed.
     ///
-    /// @param zxid of the stored state, as read back from disk
+    /// @param zxid of the checkpoint, as read back from disk
     void trimLog(long zxid) {
         put(new DiskOperations.TrimLog(zxid));
     }
@@ -193,14 +193,14 @@ public final class LogWriter implements AutoCloseable {
         put(new DiskOperations.FillReserve());
     }
 
-    /// Frees space of the reserve for the state.
+    /// Frees reserved space for the checkpoint.
     void freeSpaceForState(long bytes) {
         put(new DiskOperations.FreeSpaceForState(bytes));
     }
 
     /// Runs a task on the log thread, after all earlier operations, and waits for its result.
     ///
-    /// @throws CancellationException if the log thread has ended
+    /// @throws CancellationException if the log thread has exited
     <T> T call(DiskOperations.Task<T> task) {
         var call = new DiskOperations.Call<>(task, new CompletableFuture<>());
         put(call);
@@ -279,7 +279,7 @@ public final class LogWriter implements AutoCloseable {
         performing.lock();
         try {
             if (ended) {
-                return false; // A turn has performed an operation, which failed.
+                return false; // An operation has failed on a caller's thread.
             }
             diskOperations.perform(jobs, listener::persisted);
         } finally {
@@ -289,13 +289,13 @@ public final class LogWriter implements AutoCloseable {
         return more;
     }
 
-    /// Performs all remaining operations, then ends the thread.
+    /// Performs all remaining operations, then stops the thread.
     @Override
     public void close() {
         closing = true;
         boolean interrupted = false;
         // Files must not be closed while the log thread uses them, so an interrupt only takes
-        // effect after the thread has ended.
+        // effect after the thread has exited.
         while (true) {
             try {
                 put(new Stop());

@@ -23,21 +23,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 
-/// The data folder of a mirror of another ensemble. It holds a stored state like that of a member,
-/// but no log: what came after the state is asked of the other ensemble again.
+/// The data directory of a mirror of another ensemble. It holds a checkpoint like that of a member,
+/// but no log: transactions after the checkpoint are fetched from the other ensemble again.
 ///
-/// [#seal] makes the folder that of a member. Until then it has no file `identity`, so no member
+/// [#seal] converts it to a member's directory. Until then it has no file `identity`, so no member
 /// starts in it, and the file `restoring` marks it as unfinished.
 public final class MirrorStore implements AutoCloseable {
-    /// Marker file of a mirror. Its line `sealed` is the zxid of the last transaction, 0 before the
-    /// end. The mirror has ended once the stored tree has that transaction.
+    /// Marker file of a mirror. Its line `sealed` is the zxid of the last transaction, or 0 before
+    /// sealing. The mirror is sealed once the stored tree has that transaction.
     static final KeyValueFile FILE = new KeyValueFile("mirror");
 
-    /// The same in the folder of a member that has begun as a mirror.
+    /// The same marker in the directory of a member that started as a mirror.
     private static final KeyValueFile FORMER = new KeyValueFile("mirrored");
 
-    /// Marker file of a member that began alone: the members that its configuration declares are to
-    /// join it. See [Store#awaitsMembers].
+    /// Marker file of a member that started alone: the members that its configuration declares are
+    /// expected to join it. See [Store#awaitsMembers].
     static final KeyValueFile AWAITS_MEMBERS = new KeyValueFile("awaits-members");
 
     private static final String SEALED = "sealed";
@@ -58,11 +58,11 @@ public final class MirrorStore implements AutoCloseable {
         this.sealed = sealed;
     }
 
-    /// Opens the data folder of a mirror, or begins one in an empty folder.
+    /// Opens the data directory of a mirror, or initializes an empty one.
     ///
-    /// @param stateFolder folder for the state
-    /// @param logFolder folder for everything else; the same one unless `dataLogDir` is set
-    /// @throws StoreException if the folder is in use or holds other data
+    /// @param stateFolder directory for the checkpoint
+    /// @param logFolder directory for everything else; the same one unless `dataLogDir` is set
+    /// @throws StoreException if the directory is in use or holds other data
     public static MirrorStore open(
             Path stateFolder, Path logFolder, HashKey key, StoreOptions options)
             throws IOException {
@@ -101,8 +101,8 @@ public final class MirrorStore implements AutoCloseable {
         }
         StateStore state = StateStore.open(disk, opener, FOLDERS.stateFolder(), key);
         if (state.storedZxid() < sealed) {
-            // A crash came before the last tree was stored. Left as it is, the line would end the
-            // mirror as soon as it has mirrored that far.
+            // The process crashed before the last tree was stored. Unless it is reset, the line
+            // would seal the mirror as soon as it reaches that zxid.
             FILE.write(disk, Map.of(SEALED, "0"));
             sealed = 0;
         }
@@ -123,9 +123,9 @@ public final class MirrorStore implements AutoCloseable {
         }
     }
 
-    /// Returns whether a folder is that of a member that has begun as a mirror.
+    /// Returns whether a directory belongs to a member that started as a mirror.
     ///
-    /// @param logFolder the folder for everything except the state
+    /// @param logFolder the directory for everything except the checkpoint
     public static boolean isFinished(Path logFolder) throws IOException {
         FolderDisk disk = FolderDisk.openReadOnly(logFolder);
         return disk.exists(IdentityFile.FILE.name()) && disk.exists(FORMER.name());
@@ -142,12 +142,12 @@ public final class MirrorStore implements AutoCloseable {
         return FolderDisk.openReadOnly(logFolder).exists(IdentityFile.FILE.name());
     }
 
-    /// Returns whether a member began alone and still waits for its declared members.
+    /// Returns whether a member started alone and still waits for its declared members.
     public static boolean awaitsMembers(Path logFolder) throws IOException {
         return FolderDisk.openReadOnly(logFolder).exists(AWAITS_MEMBERS.name());
     }
 
-    /// Makes a member that was imported alone add its declared members, as after a cut.
+    /// Makes a member that was imported alone add its declared members, as after a cutover.
     public static void awaitMembers(Path logFolder) throws IOException {
         try (FolderDisk disk = FolderDisk.lock(logFolder)) {
             AWAITS_MEMBERS.write(disk, Map.of());
@@ -159,7 +159,7 @@ public final class MirrorStore implements AutoCloseable {
         return state.storedTree();
     }
 
-    /// Returns whether the mirror has ended, but the folder is not yet that of a member.
+    /// Returns whether the mirror is sealed, but its directory is not yet converted to a member's.
     public boolean isSealed() {
         return sealed != 0;
     }
@@ -169,11 +169,11 @@ public final class MirrorStore implements AutoCloseable {
         state.flush(newer);
     }
 
-    /// Stores the last tree and ends the mirror for good, in one step: after a crash either
-    /// [#finish] follows, or the mirror continues from the tree before.
+    /// Atomically stores the last tree and stops mirroring permanently: after a crash either
+    /// [#finish] follows, or the mirror continues from the previous tree.
     ///
     /// The last tree may have transactions that the other ensemble never commits. A mirror that
-    /// stored them without its end could not follow that ensemble any more.
+    /// stored them without being sealed could no longer follow that ensemble.
     public void seal(Tree last) throws IOException {
         long end = Math.max(last.zxid(), tree().zxid());
         if (end == Zxid.NONE) {
@@ -184,11 +184,11 @@ public final class MirrorStore implements AutoCloseable {
         sealed = end;
     }
 
-    /// Makes the folder that of a member, the only voter of a new ensemble. Can be repeated after a
-    /// crash.
+    /// Converts the directory to that of a member, the only voter of a new ensemble. Can be retried
+    /// after a crash.
     ///
     /// @param complete the stored tree, with everything that a member needs. Ignored if an earlier
-    ///   call has stored the member's tree already
+    ///     call has already stored the member's tree
     /// @return the zxid of the first transaction of the new ensemble
     public long finish(Tree complete, BackupRestore.Target target, long timeMillis)
             throws IOException {
@@ -211,7 +211,7 @@ public final class MirrorStore implements AutoCloseable {
         FOLDERS.write(disk);
         FORMER.write(disk, Map.of(SEALED, Long.toHexString(sealed)));
         AWAITS_MEMBERS.write(disk, Map.of());
-        // Everything else is on disk. With this file the member can start.
+        // Everything else is on disk. This file allows the member to start.
         IdentityFile.write(
                 disk,
                 new MemberIdentity(
@@ -231,7 +231,7 @@ public final class MirrorStore implements AutoCloseable {
     public void close() throws IOException {
         try (disk;
                 state) {
-            // Closes the state first.
+            // Closes the checkpoint first.
         }
     }
 }

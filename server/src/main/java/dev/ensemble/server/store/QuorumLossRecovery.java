@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// An operator's decision to continue without a quorum, with the data of one member. Each disk
+/// An administrator's decision to continue without a quorum, with the data of one member. Each disk
 /// carries it out once.
 ///
 /// @param id unique id of the decision
 /// @param survivor myid of the member whose data is kept
-/// @param zxid end of that member's log when the operator decided. A log that ends earlier is not
-///   the one that the operator chose
-/// @param timeMillis when the decision is carried out, which gives the new epoch; 0 if unknown
+/// @param zxid that member's log end at the time of the decision. A log that ends earlier is not
+///     the one that was chosen
+/// @param timeMillis when the decision is carried out, which determines the new epoch; 0 if unknown
 public record QuorumLossRecovery(String id, int survivor, long zxid, long timeMillis) {
     static final KeyValueFile FILE = new KeyValueFile("recovery");
     private static final String ID = "id";
@@ -35,7 +35,7 @@ public record QuorumLossRecovery(String id, int survivor, long zxid, long timeMi
         return new QuorumLossRecovery(id, survivor, zxid, nowMillis);
     }
 
-    /// Returns the decision in the form `ID,MYID,0xZXID`.
+    /// Parses a decision of the form `ID,MYID,0xZXID`.
     ///
     /// @throws IllegalArgumentException if the text has another form
     public static QuorumLossRecovery parse(String text) {
@@ -61,7 +61,7 @@ public record QuorumLossRecovery(String id, int survivor, long zxid, long timeMi
         FILE.write(disk, Map.of(ID, id));
     }
 
-    /// Returns the reason why this disk is not the one that the operator chose, or null if it is.
+    /// Returns why this disk is not the one that the administrator chose, or null if it is.
     @Nullable String objection(RecoveredData recovered) {
         if (Long.compareUnsigned(recovered.logEnd(), zxid) < 0) {
             return "its log ends at "

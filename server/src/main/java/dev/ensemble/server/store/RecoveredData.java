@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// A member's data as found on disk at its start.
+/// A member's data as found on disk at startup.
 ///
-/// @param identity including the current start, already stored
-/// @param stateZxid zxid of the stored state; the entries of `log` follow it
-/// @param stateEnsemble configuration in the stored state
+/// @param identity with the start counter already raised and stored
+/// @param stateZxid zxid of the checkpoint; the entries of `log` follow it
+/// @param stateEnsemble configuration in the checkpoint
 /// @param tree tree at `committedZxid`
 /// @param log all entries after `stateZxid`, committed or not
 /// @param committedZxid highest zxid known to be committed, from `stateZxid` to the end of the log
 /// @param damage what the log lacks until a leader has repaired it; null if it is intact
-/// @param seenStarts highest start number that this member has seen of each other disk
-/// @param warnings messages for the operator
+/// @param seenStarts highest start counter that this member has seen of each other disk
+/// @param warnings messages for the administrator
 public record RecoveredData(
         MemberIdentity identity,
         long acceptedEpoch,
@@ -40,7 +40,7 @@ public record RecoveredData(
         warnings = List.copyOf(warnings);
     }
 
-    /// Returns the zxid of the last log entry, or of the state if the log is empty.
+    /// Returns the zxid of the last log entry, or of the checkpoint if the log is empty.
     public long logEnd() {
         return log.isEmpty() ? stateZxid : log.getLast().zxid();
     }
@@ -52,7 +52,7 @@ public record RecoveredData(
         return identity.state() == MemberIdentity.State.BLANK && !identity.ensembleId().isEmpty();
     }
 
-    /// Returns whether this start has found data unusable, and moved it out of the way.
+    /// Returns whether this startup found unusable data and moved it aside.
     public boolean hasMovedDataAside() {
         boolean lacksEntries = damage != null && damage.provenZxid() > logEnd();
         return (mustRejoin() || lacksEntries) && !warnings.isEmpty();

@@ -53,7 +53,8 @@ public record Salvage(
 
     /// Reads a data directory, whose log may be on another volume.
     ///
-    /// @param checkpoint the checkpoint to begin with; null for the one that leads furthest
+    /// @param checkpoint the checkpoint to start from; null for the one that reaches the highest
+    ///     zxid
     public static Salvage read(
             Path stateDirectory, Path logDirectory, HashKey key, @Nullable String checkpoint)
             throws IOException {
@@ -63,7 +64,8 @@ public record Salvage(
         }
     }
 
-    /// Reads the data that the member uses. What is aside may belong to another history.
+    /// Reads only the data that the member uses. Data that was set aside may belong to another
+    /// history.
     public static Salvage readInUse(Path stateDirectory, Path logDirectory, HashKey key)
             throws IOException {
         try (var state = FolderDisk.openReadOnly(stateDirectory);
@@ -134,7 +136,7 @@ public record Salvage(
                         : String.join("; ", problems));
     }
 
-    /// Returns the sources, those first that lead furthest and among them the newest checkpoint.
+    /// Returns the sources, sorted by last zxid and then by checkpoint zxid, highest first.
     private static List<Source> sources(
             Disk disk, StateEngine.Opener opener, CurrentFolders current, Logs logs)
             throws IOException {
@@ -161,7 +163,7 @@ public record Salvage(
     }
 
     private record Logs(Disk disk, String current, boolean readsAside) {
-        /// Returns the logs in the order in which they belong to that checkpoint.
+        /// Returns the logs, those most likely to belong to that checkpoint first.
         List<String> folders(String checkpoint) throws IOException {
             var folders =
                     new ArrayList<>(
@@ -201,7 +203,8 @@ public record Salvage(
             if (all != null) {
                 reasons.add("the log once reached " + all.reach());
             }
-            // Any log may show that there was more, unless the checkpoint in use has replaced it.
+            // Any log may prove that more entries existed, unless the checkpoint in use has
+            // replaced it.
             boolean isInUse = CurrentFolders.isData(source.checkpoint());
             var scans = new ArrayList<LogScan>();
             for (String folder : isInUse ? List.of(current) : folders(source.checkpoint())) {

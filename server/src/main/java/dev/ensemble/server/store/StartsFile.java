@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The file `starts`: the highest start number that this member has seen of each other disk, by
+/// The file `starts`: the highest start counter that this member has seen of each other disk, by
 /// incarnation.
 final class StartsFile {
     static final KeyValueFile FILE = new KeyValueFile("starts");
@@ -27,9 +27,9 @@ final class StartsFile {
         FILE.write(disk, values);
     }
 
-    /// Returns the stored numbers; empty if there is no file.
+    /// Returns the stored counters; empty if there is no file.
     ///
-    /// @throws DamagedException if the file is damaged
+    /// @throws DamagedException if the file is corrupt
     static StartCounters read(Disk disk) throws IOException {
         if (!disk.exists(FILE.name())) {
             return StartCounters.NONE;

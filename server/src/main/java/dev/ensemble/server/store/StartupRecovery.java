@@ -26,10 +26,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Opens a member's data directory at start: finds out who the member is, carries out decisions
-/// about its data, and lets [DataRecovery] load it.
+/// Opens a member's data directory at startup: determines the member's identity, carries out
+/// pending decisions about its data, and lets [DataRecovery] load it.
 ///
-/// After a crash at any time the directory can be opened. Nothing here deletes data; the rules are
+/// The directory can be opened after a crash at any point. Nothing here deletes data; the rules are
 /// in `docs/dev/rules.md`.
 final class StartupRecovery {
     private static final String TEMPORARY = ".tmp";
@@ -39,7 +39,7 @@ final class StartupRecovery {
     /// Marker file: the data must not be used. It contains the reason.
     static final String DISTRUSTED = "distrusted";
 
-    /// The way out if it is unknown whose data a directory holds.
+    /// Explains what to do if it is unknown whose data a directory holds.
     private static final String WITHOUT_IDENTITY =
             ", so it is unknown which member it belongs to. Nothing was changed. If other members"
                 + " serve, move the directory away, and this one copies their data. Otherwise it"
@@ -51,7 +51,7 @@ final class StartupRecovery {
     private final @Nullable QuorumLossRecovery quorumLossRecovery;
     private final List<String> warnings = new ArrayList<>();
 
-    /// The opened parts of the data folder.
+    /// The opened parts of the data directory.
     record Opened(
             RecoveredData recovered, CurrentFolders current, TxnLog log, StateStore stateStore) {}
 
@@ -62,8 +62,8 @@ final class StartupRecovery {
         this.quorumLossRecovery = recovery;
     }
 
-    /// Marks the data as not trustworthy, so that the next start resets the member. Durable when
-    /// this returns.
+    /// Marks the data as untrusted, so that the next start resets the member. Durable when this
+    /// returns.
     static void distrust(Disk disk, String reason) throws IOException {
         try (Disk.File file = disk.create(DISTRUSTED + TEMPORARY)) {
             file.write(0, ByteBuffer.wrap(reason.getBytes(StandardCharsets.UTF_8)));
@@ -73,9 +73,9 @@ final class StartupRecovery {
         disk.syncFolder(Disk.ROOT);
     }
 
-    /// Opens the folder, or creates the files of a new member.
+    /// Opens the directory, or creates the files of a new member.
     ///
-    /// @throws StoreException if the operator must decide what to do
+    /// @throws StoreException if an administrator must decide what to do
     Opened open() throws IOException {
         for (String name : disk.list(Disk.ROOT)) {
             if (name.endsWith(TEMPORARY)) {
@@ -119,8 +119,8 @@ final class StartupRecovery {
 
     /// Carries out a quorum-loss recovery that this disk has not seen yet.
     ///
-    /// After a crash it is repeated, which does no harm: the survivor is alone already and only
-    /// gets a later epoch, and other members are empty already.
+    /// It runs again after a crash, which is harmless: the survivor is already alone and only gets
+    /// a later epoch, and other members are already empty.
     private Opened recoverFromQuorumLoss(MemberIdentity identity, QuorumLossRecovery decision)
             throws IOException {
         Opened opened;
@@ -213,8 +213,8 @@ final class StartupRecovery {
         }
     }
 
-    /// Frees space for the small files that a start writes. On a full disk, deletes unused folders,
-    /// such as an incomplete snapshot, and shrinks the reserve.
+    /// Frees space for the small files that startup writes. On a full disk, deletes unused
+    /// directories, such as an incomplete snapshot, and shrinks the reserve.
     private void freeSpace() throws IOException {
         long neededBytes = 4L * context.options().growBytes();
         try {
@@ -283,8 +283,8 @@ final class StartupRecovery {
                 || name.equals(EpochsFile.NAME);
     }
 
-    /// Counts this start and stores the number before other members see it. Members that have seen
-    /// a higher number recognise a disk that was replaced by an older copy.
+    /// Increments the start counter and stores it before other members see it. Members that have
+    /// seen a higher value detect that the disk was replaced by an older copy.
     private MemberIdentity countStart(MemberIdentity was) throws IOException {
         MemberIdentity now = was.withNextStart();
         IdentityFile.write(disk, now);
@@ -308,7 +308,8 @@ final class StartupRecovery {
     /// Keeps the data in the directories `aside.*`, and turns the member into an empty one with a
     /// new incarnation.
     ///
-    /// The file `distrusted` exists until the new identity is stored, so a crash repeats this.
+    /// The file `distrusted` exists until the new identity is stored, so this runs again after a
+    /// crash.
     private MemberIdentity resetMember(MemberIdentity was, String reason) throws IOException {
         distrust(disk, reason);
         AsideFiles.moveAll(disk);

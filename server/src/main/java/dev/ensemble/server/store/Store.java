@@ -37,11 +37,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
-/// The open data folder of a member: the recovered data, the log with its thread, and the stored
-/// state.
+/// The open data directory of a member: the recovered data, the log with its thread, and the
+/// checkpoint.
 ///
-/// Only one process can open a folder. Each method says which threads may call it. Disk operations
-/// of the peer thread go through [#startLog].
+/// Only one process can open a directory. Each method documents which threads may call it. Disk
+/// operations of the peer thread go through [#startLog].
 public final class Store implements AutoCloseable {
     private static final long MAX_BORROWED_BATCH_BYTES = 32 << 20;
 
@@ -64,7 +64,7 @@ public final class Store implements AutoCloseable {
     private volatile @Nullable RecoveredData recovered;
     private volatile @Nullable LogWriter writer;
 
-    /// Zxid of the state as it was last read back from disk (safety rule 2).
+    /// Zxid of the checkpoint as it was last read back from disk (safety rule 2).
     private volatile long confirmedZxid;
 
     private volatile Runnable onSuspectedDamage = () -> {};
@@ -132,8 +132,8 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /// The log since the checkpoint counts too: a start holds it in the heap while it replays it,
-    /// and it bounds the keys that a flush sorts.
+    /// The log since the checkpoint counts too: startup holds it in the heap during replay, and it
+    /// bounds the keys that a flush sorts.
     private final class CheckpointVersions implements OldVersions.Checkpoint {
         @Override
         public long retainedBytes(Tree newest) {
@@ -148,23 +148,23 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /// Opens the data folder of a member and recovers its data. An empty or missing folder becomes
-    /// that of a new member.
+    /// Opens the data directory of a member and recovers its data. An empty or missing directory is
+    /// initialized for a new member.
     ///
     /// @param hashKey for the trees of this process
-    /// @throws StoreException if the folder belongs to another member, is in use, or needs a
-    ///   decision of the operator
+    /// @throws StoreException if the directory belongs to another member, is in use, or needs an
+    ///     administrator's decision
     public static Store open(Path folder, int myid, HashKey hashKey, StoreOptions options)
             throws IOException {
         return open(folder, myid, hashKey, options, null);
     }
 
-    /// Opens a data folder after a quorum-loss recovery.
+    /// Opens a data directory after a quorum-loss recovery.
     ///
-    /// @param recovery the operator's decision, carried out if this folder has not done so yet;
-    ///   null if there was none
+    /// @param recovery the administrator's decision, carried out unless this directory already has;
+    ///     null if there was none
     /// @throws StoreException also if this member was chosen to survive and its data is not what
-    ///   the operator saw
+    ///     the administrator saw
     public static Store open(
             Path folder,
             int myid,
@@ -175,12 +175,12 @@ public final class Store implements AutoCloseable {
         return open(folder, folder, myid, hashKey, options, recovery);
     }
 
-    /// Opens a data folder whose log is on another volume.
+    /// Opens a data directory whose log is on another volume.
     ///
-    /// @param stateFolder folder for the state
-    /// @param logFolder folder for everything else
+    /// @param stateFolder directory for the checkpoint
+    /// @param logFolder directory for everything else
     /// @param recovery see the method above
-    /// @throws StoreException also if the folders belong to different members
+    /// @throws StoreException also if the directories belong to different members
     public static Store open(
             Path stateFolder,
             Path logFolder,
@@ -200,10 +200,10 @@ public final class Store implements AutoCloseable {
                 UnaryOperator.identity());
     }
 
-    /// Opens a data folder whose state this process has stored itself.
+    /// Opens a data directory whose checkpoint this process has stored itself.
     ///
-    /// @param known that state, which is not loaded again. Ignored if the folder contains another
-    ///   one
+    /// @param known the tree of that checkpoint, which is not loaded again. Ignored if the
+    ///     directory contains another one
     /// @param wrapper wraps the disk, so that tests can slow it down
     public static Store open(
             Path stateFolder,
@@ -286,7 +286,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /// Returns the data that was found at the start.
+    /// Returns the data that was found at startup.
     ///
     /// @throws IllegalStateException after [#releaseRecovered]
     public RecoveredData recovered() {
@@ -297,8 +297,8 @@ public final class Store implements AutoCloseable {
         return found;
     }
 
-    /// Drops the recovered data to free its memory. Otherwise every znode of the start would stay
-    /// in memory, even after it was deleted.
+    /// Drops the recovered data to free its memory. Otherwise every znode loaded at startup would
+    /// stay in memory, even after it was deleted.
     public void releaseRecovered() {
         recovered = null;
     }
@@ -308,7 +308,7 @@ public final class Store implements AutoCloseable {
         return QuorumLossRecovery.lastDone(disk);
     }
 
-    /// Stores the start numbers that this member has seen of other disks, for
+    /// Stores the start counters that this member has seen of other disks, for
     /// [RecoveredData#seenStarts] of the next process. Durable when this returns. One thread at a
     /// time.
     public void keep(StartCounters seen) throws IOException {
@@ -324,13 +324,14 @@ public final class Store implements AutoCloseable {
         DeclaredAddresses.write(disk, addresses);
     }
 
-    /// Returns whether this member began alone, as a mirror or a clone, and the other members that
-    /// its configuration declares have not all joined it.
+    /// Returns whether this member started alone, as a mirror or a clone, and the other members
+    /// that its configuration declares have not all joined it.
     public boolean awaitsMembers() throws IOException {
         return disk.exists(MirrorStore.AWAITS_MEMBERS.name());
     }
 
-    /// Records that all declared members have joined. A member that leaves later stays away.
+    /// Records that all declared members have joined. A member that leaves later is not added
+    /// again.
     public void membersJoined() throws IOException {
         disk.delete(MirrorStore.AWAITS_MEMBERS.name());
         disk.syncFolder(Disk.ROOT);
@@ -389,18 +390,18 @@ public final class Store implements AutoCloseable {
         return diskOperations.syncedZxid();
     }
 
-    /// Stores a version of the tree as the state on disk, then deletes the part of the log that is
-    /// no longer needed. Takes time in proportion to the changes since the last flush, so it must
-    /// not be called on the peer thread or the log thread.
+    /// Stores a version of the tree as the checkpoint, then deletes the part of the log that is no
+    /// longer needed. Takes time in proportion to the changes since the last flush, so it must not
+    /// be called on the peer thread or the log thread.
     ///
     /// @param committed a committed version of the tree
-    /// @return the zxid of the state, read back from disk
+    /// @return the zxid of the checkpoint, read back from disk
     /// @throws IllegalArgumentException if the log on disk ends before this version (see
-    ///   [LogWriter#syncedZxid()])
-    /// @throws NoSpaceException if the disk is full. The flush can be repeated, and the reserve is
-    ///   asked to free space for it
-    /// @throws dev.ensemble.server.store.disk.RepairPostponedException if the state is corrupt and
-    ///   cannot be replaced yet. The flush can be repeated
+    ///     [LogWriter#syncedZxid()])
+    /// @throws NoSpaceException if the disk is full. The flush can be retried, and the reserve is
+    ///     asked to free space for it
+    /// @throws dev.ensemble.server.store.disk.RepairPostponedException if the checkpoint is corrupt
+    ///     and cannot be replaced yet. The flush can be retried
     public long flush(Tree committed) throws IOException {
         if (committed.zxid() > diskOperations.syncedZxid()) {
             throw new IllegalArgumentException(
@@ -411,8 +412,8 @@ public final class Store implements AutoCloseable {
         }
         LogWriter log = writer;
         long bytes = metrics.bytes();
-        // The log must never run out of space, since the member would stop. So the state leaves
-        // some free.
+        // The log must never run out of space, since the member would stop. So the checkpoint
+        // leaves some free.
         long needed = bytesSinceFlush() + 4L * options.growBytes();
         long stored;
         runningFlushes.incrementAndGet();
@@ -473,7 +474,7 @@ public final class Store implements AutoCloseable {
                 newest.zxid() > stored.zxid() ? newest : stored);
     }
 
-    /// Waits some seconds until the log is on disk up to `zxid`, and returns whether it is.
+    /// Waits a few seconds for the log to be on disk up to `zxid`, and returns whether it is.
     boolean awaitSynced(long zxid) {
         long began = System.nanoTime();
         while (syncedZxid() < zxid) {
@@ -485,20 +486,20 @@ public final class Store implements AutoCloseable {
         return true;
     }
 
-    /// Returns what verifies and repairs the files of this store.
+    /// Returns the scrubber that verifies and repairs the files of this store.
     ///
-    /// @param suspected is called by any thread that has met damage, to ask for a pass
+    /// @param suspected requests a pass; called by any thread that encounters corruption
     public Scrub scrub(Checkpoints checkpoints, Runnable suspected) {
         onSuspectedDamage = suspected;
         return new Scrub(new StoredParts(this, disk, checkpoints).all());
     }
 
-    /// Asks for a scrubbing pass, because a file could not be read. Any thread.
+    /// Requests a scrubbing pass, because a file could not be read. Any thread.
     public void suspectDamage() {
         onSuspectedDamage.run();
     }
 
-    /// Replaces a corrupt state. It holds up flushes, so it counts as one for [OldVersions].
+    /// Replaces a corrupt checkpoint. This blocks flushes, so it counts as one for [OldVersions].
     void repairState() throws IOException {
         runningFlushes.incrementAndGet();
         try {
@@ -508,7 +509,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /// Returns whether a corrupt state is being replaced now. Any thread.
+    /// Returns whether a corrupt checkpoint is being replaced. Any thread.
     public boolean isRepairingState() {
         return stateStore.isCorrupt() && runningFlushes.get() > 0;
     }
@@ -519,7 +520,7 @@ public final class Store implements AutoCloseable {
         return log == null ? task.run(diskOperations) : log.call(task);
     }
 
-    /// Returns the zxid of the state on disk. Any thread.
+    /// Returns the zxid of the checkpoint. Any thread.
     public long stateZxid() {
         return stateStore.storedZxid();
     }
@@ -529,10 +530,10 @@ public final class Store implements AutoCloseable {
         return metrics.bytes() - flushedBytes.get();
     }
 
-    /// Begins to receive a snapshot beside the data in use; the disk operation `InstallSnapshot`
-    /// makes it the current state. Deletes an earlier snapshot that was not installed.
+    /// Starts receiving a snapshot beside the data in use; the disk operation `InstallSnapshot`
+    /// makes it the current checkpoint. Deletes an earlier snapshot that was not installed.
     public SnapshotReceiver receiveSnapshot(long zxid) throws IOException {
-        // Each batch costs several syncs, so batches grow into memory that is free.
+        // Each batch costs several syncs, so batches grow when memory is free.
         long least = options.memory().snapshotBatchBytes();
         long borrowed =
                 Math.clamp(
@@ -579,13 +580,13 @@ public final class Store implements AutoCloseable {
         return null;
     }
 
-    /// Returns what is kept for learners that are behind.
+    /// Returns the data that is kept for lagging learners.
     public LearnerNeeds learnerNeeds() {
         return diskOperations.learnerNeeds();
     }
 
-    /// Marks the data in this folder as not trustworthy. The next start sets it aside, and the
-    /// member rejoins with a new incarnation. The process must stop. Any thread.
+    /// Marks the data in this directory as untrusted. The next start sets it aside, and the member
+    /// rejoins with a new incarnation. The process must stop. Any thread.
     public void distrust(String reason) throws IOException {
         StartupRecovery.distrust(disk, reason);
     }
@@ -605,7 +606,7 @@ public final class Store implements AutoCloseable {
         return disk.totalBytes();
     }
 
-    /// Performs the remaining disk operations, ends the log thread and unlocks the folder.
+    /// Performs the remaining disk operations, stops the log thread and unlocks the directory.
     @Override
     public void close() throws IOException {
         LogWriter log = writer;
@@ -615,7 +616,7 @@ public final class Store implements AutoCloseable {
         try (disk;
                 stateStore;
                 diskOperations) {
-            // Closed in reverse order: log, state, and finally the folder with its lock.
+            // Closed in reverse order: log, checkpoint, and finally the directory with its lock.
         }
     }
 }

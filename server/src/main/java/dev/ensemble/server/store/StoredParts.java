@@ -21,14 +21,14 @@ import java.util.function.LongConsumer;
 
 /// Verifies and repairs each kind of file of an open [Store], for scrubbing.
 ///
-/// Files are read on the caller's thread while their owners change them. So what looks damaged
-/// counts only if the owner, asked again afterwards, still expects the same.
+/// Files are read on the caller's thread while their owners change them. So apparent corruption
+/// counts only if the owner still expects the same content afterwards.
 final class StoredParts {
     private final Store store;
     private final SmallFiles disk;
     private final Store.Checkpoints checkpoints;
 
-    /// The pace of the running or last pass, for what a repair reads.
+    /// The throttle of the running or last pass, also applied to the reads of a repair.
     private LongConsumer lastPace = _ -> {};
 
     StoredParts(Store store, SmallFiles disk, Store.Checkpoints checkpoints) {
@@ -56,7 +56,7 @@ final class StoredParts {
                 new Damage(EpochsFile.NAME, problem, () -> rewrite(DiskOperations::rewriteEpochs)));
     }
 
-    /// The file changes with every batch, so the log thread confirms what looks damaged.
+    /// The file changes with every batch, so the log thread confirms apparent corruption.
     private List<Damage> endMarker(LongConsumer pace) throws IOException {
         if (endMarkerDamage(store.diskOperations(), store.syncedZxid()).isEmpty()) {
             return List.of();
@@ -123,8 +123,8 @@ final class StoredParts {
         return found;
     }
 
-    /// Ends the segment, stores a checkpoint that covers it, verifies that, and only then deletes
-    /// the segment. Earlier ones go with it, because the log must have no gap.
+    /// Rolls the log, stores and verifies a checkpoint that covers the segment, and only then
+    /// deletes the segment. Earlier segments are deleted too, because the log must have no gap.
     private void discardSegment(DiskOperations.LogContent log, SegmentCheck.Expected segment)
             throws IOException {
         DiskOperations.LogContent rolled =

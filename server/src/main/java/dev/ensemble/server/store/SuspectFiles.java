@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /// What a member keeps until its log is repaired: the file `damage` with the [LogDamage], and the
-/// directories `suspect.*` with what a start has removed from state and log.
+/// directories `suspect.*` with what startup has removed from checkpoint and log.
 ///
 /// The record is written before the first directory and deleted after the last one.
 final class SuspectFiles {

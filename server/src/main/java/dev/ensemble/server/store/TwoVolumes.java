@@ -13,16 +13,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A data folder on two volumes: the stored state in `dataDir`, and everything else in
-/// `dataLogDir`, such as log, epochs and identity.
+/// A data directory on two volumes: the checkpoint in `dataDir`, and everything else, such as log,
+/// epochs and identity, in `dataLogDir`.
 ///
-/// The state's volume has a copy of the identity, so that volumes of different members are never
+/// The checkpoint volume has a copy of the identity, so that volumes of different members are never
 /// used together. The copy is written after the identity itself. Only myid and incarnation must
-/// agree; they differ after a crash between the two writes, but only while a member takes a new
-/// incarnation, when it has no state or no file `epochs`.
+/// agree. They differ after a crash between the two writes, but only while a member takes a new
+/// incarnation, when it has no checkpoint or no file `epochs`.
 final class TwoVolumes implements Disk {
-    /// Another name than `identity`, so that the state's volume alone is never taken for a complete
-    /// data folder.
+    /// Differs from `identity`, so that the checkpoint volume alone is never mistaken for a
+    /// complete data directory.
     static final String COPY = "state-identity";
 
     private static final String TEMPORARY = ".tmp";
@@ -41,8 +41,8 @@ final class TwoVolumes implements Disk {
 
     /// Returns one disk for both volumes.
     ///
-    /// @param trustEmptyLog whether an empty log volume beside a stored state means that the log
-    ///     was lost
+    /// @param trustEmptyLog whether an empty log volume beside a checkpoint means that the log was
+    ///     lost
     /// @throws StoreException if the volumes do not belong together
     static TwoVolumes of(Disk log, Disk state, boolean trustEmptyLog) throws IOException {
         if (state.exists(CurrentFolders.FILE.name()) || state.exists(IDENTITY)) {
@@ -88,7 +88,7 @@ final class TwoVolumes implements Disk {
         return new TwoVolumes(log, state);
     }
 
-    /// Checks that two volumes are of one member, and changes nothing.
+    /// Checks that two volumes belong to the same member, and changes nothing.
     static void requireSameMember(Disk log, Disk state) throws IOException {
         if (!state.exists(COPY)) {
             throw new StoreException("dataDir has no file " + COPY);
@@ -135,7 +135,8 @@ final class TwoVolumes implements Disk {
         return isState(name) || name.startsWith(COPY) ? state : log;
     }
 
-    /// Returns whether this is a state folder, also one that was set aside, or a file in it.
+    /// Returns whether this is a checkpoint directory, including one that was set aside, or a file
+    /// in it.
     private static boolean isState(String name) {
         return Arrays.asList(name.split("[./]", -1)).contains("state");
     }
@@ -189,8 +190,8 @@ final class TwoVolumes implements Disk {
         }
     }
 
-    /// Copies the identity to the state's volume, unless only the number of starts has changed.
-    /// Nobody reads that number from the copy, and counting starts must work even if the state's
+    /// Copies the identity to the checkpoint volume, unless only the start counter has changed. The
+    /// counter is never read from the copy, and incrementing it must work even if the checkpoint
     /// volume is full.
     private static void copyIdentity(Disk log, Disk state) throws IOException {
         if (!hasCopy(state, IdentityFile.FILE.read(log))) {

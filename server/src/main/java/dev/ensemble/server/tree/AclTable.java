@@ -80,7 +80,7 @@ final class AclTable {
         return entry.id;
     }
 
-    /// Returns the table after one more znode uses this list.
+    /// Returns the table with one more znode using this list.
     AclTable withUser(List<Acl> list) {
         if (list.equals(Acl.OPEN) || list.equals(Acl.READ_ONLY)) {
             return this;
@@ -107,7 +107,7 @@ final class AclTable {
         return id == OPEN || id == READ_ONLY ? this : withUserCount(entry, 1);
     }
 
-    /// Returns the table after one znode fewer uses this list.
+    /// Returns the table with one fewer znode using this list.
     AclTable withoutUser(int id) {
         Entry entry = entry(id);
         if (id == OPEN || id == READ_ONLY) {

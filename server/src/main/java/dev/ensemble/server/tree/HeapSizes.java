@@ -10,7 +10,7 @@ import java.util.List;
 /// members compute the same size for the same tree. They assume compressed references and compact
 /// object headers. `TreeHeapSizeTest` compares them with the real heap.
 final class HeapSizes {
-    /// Share of one element in the nodes of a hash trie. It swings between 14 and 19 as the trie
+    /// Share of one element in the nodes of a hash trie. It varies between 14 and 19 as the trie
     /// grows.
     static final int TRIE_ELEMENT = 19;
 
@@ -42,12 +42,12 @@ final class HeapSizes {
     private static final int ARRAY = 16;
 
     /// From this length on, a [ZnodeRecord] counts as if its data had been set at least once. That
-    /// costs little, and keeps a write of equally long data from growing the tree.
+    /// costs little, and keeps a write of data of the same length from growing the tree.
     private static final int LONG_RECORD = 512;
 
     private static final int ACL_LIST = 176;
 
-    /// One entry of an ACL, without its texts.
+    /// One entry of an ACL, without its strings.
     static final int ACL_ENTRY = 116;
 
     /// G1's smallest region, which it uses for heaps up to 2 GiB.
@@ -115,7 +115,7 @@ final class HeapSizes {
     private static long record(long length) {
         long bytes = (ARRAY_HEADER + length + 7) & -8;
         if (bytes > 2 * REGION) {
-            // Some heap size has regions that are just too small for two of these.
+            // Assumes the worst heap size, whose regions are just too small for two such arrays.
             long region = Math.min(Long.highestOneBit(bytes - 1) * 2, LARGEST_REGION);
             return Math.ceilDiv(bytes, region) * region;
         }

@@ -42,8 +42,8 @@ public final class ParentZnode {
         this.pzxid = pzxid;
     }
 
-    /// Returns a copy with another record and other children, which the caller may change. The
-    /// numbers about the children are those of this znode.
+    /// Returns a mutable copy with a new record and new children. The child counters and totals are
+    /// copied from this znode.
     ParentZnode with(byte[] newRecord, @Nullable Trie newChildren) {
         var copy = new ParentZnode(newRecord, childrenCreated, pzxid);
         copy.aclOverride = aclOverride;

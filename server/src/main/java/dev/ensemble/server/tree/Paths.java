@@ -73,7 +73,6 @@ public final class Paths {
         return ancestors;
     }
 
-    /// Returns the path of a child.
     public static String child(String parent, String name) {
         return parent.length() == 1 ? ROOT + name : parent + '/' + name;
     }
@@ -98,7 +97,7 @@ public final class Paths {
 
     /// Returns whether a path may contain this UTF-16 unit.
     ///
-    /// Surrogates are refused, and with them every character beyond U+FFFF, as ZooKeeper does.
+    /// Surrogates are rejected, and with them every character beyond U+FFFF, as in ZooKeeper.
     private static boolean isAllowed(char c) {
         return c > '\u001f'
                 && (c < '\u007f' || c > '\u009f')

@@ -23,7 +23,7 @@ public final class QuotaZnodes {
     private static final byte[] QUOTA_NAME = TreeEditor.utf8("quota");
     private static final byte[] LIMITS_NAME = TreeEditor.utf8(LIMITS.substring(1));
 
-    /// ZooKeeper's keys for the limits of a tenant that it knows.
+    /// ZooKeeper's keys for those tenant limits that it also has.
     private static final Map<String, String> HARD_LIMIT_KEYS =
             Map.of("znodes", Text.COUNT_HARD_LIMIT, "bytes", Text.BYTE_HARD_LIMIT);
 
@@ -146,7 +146,8 @@ public final class QuotaZnodes {
         public static Text of(byte @Nullable [] data) {
             var text = new Text();
             if (data != null) {
-                // No regular expression: each write below a quota parses these texts several times.
+                // Avoids regular expressions: each write below a quota parses these texts several
+                // times.
                 String all = new String(data, StandardCharsets.UTF_8).replace(';', ',');
                 for (int from = 0, end; from < all.length(); from = end + 1) {
                     end = all.indexOf(',', from);
@@ -157,7 +158,7 @@ public final class QuotaZnodes {
             return text;
         }
 
-        /// Takes the pair between these indexes. A second `=` ends its number.
+        /// Parses the pair between these indexes. A second `=` terminates its number.
         private void take(String all, int from, int end) {
             int equals = all.indexOf('=', from, end);
             if (equals < 0) {

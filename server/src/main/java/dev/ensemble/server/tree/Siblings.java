@@ -4,16 +4,16 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 
-/// Collects the children of one znode, and makes their [Trie] at once.
+/// Collects the children of one znode, and builds their [Trie] in bulk.
 ///
-/// Added one by one, each child would visit random places of a large trie, and most of them are not
-/// in the processor's caches. Here the children are sorted by their hashes, and each node of the
-/// trie is made once. The trie is the same.
+/// Inserted one by one, each child would touch random nodes of a large trie, mostly missing the CPU
+/// caches. Here the children are sorted by hash, and each node is built once. The resulting trie is
+/// the same.
 ///
-/// Sorting needs about 20 bytes for each child, which a full heap does not have. So the children of
-/// a large znode are sorted in batches, whose tries are merged.
+/// Sorting needs about 20 bytes per child, which a full heap does not have. So the children of a
+/// large znode are sorted in batches, whose tries are merged.
 final class Siblings {
-    /// Number of levels of the trie whose bits of the hash are in a key.
+    /// Number of trie levels whose hash bits fit into a key.
     private static final int SORTED_LEVELS = Integer.SIZE / Trie.BITS;
 
     private static final int SLOTS = 1 << Trie.BITS;
@@ -31,7 +31,7 @@ final class Siblings {
 
     private int builtCount;
 
-    /// Number of znodes in the present batch.
+    /// Number of znodes in the current batch.
     private int count;
 
     private long dataBytes;
@@ -42,7 +42,7 @@ final class Siblings {
         this.maxBatch = maxBatch;
     }
 
-    /// @param znode has another name than all before it
+    /// @param znode its name must differ from all earlier ones
     /// @param h hash of the name in round 0
     void add(Object znode, long h, long znodeMetadataBytes) {
         if (count == maxBatch) {
@@ -143,7 +143,7 @@ final class Siblings {
         return editor.node(bitmap, slots);
     }
 
-    /// A counting sort. {@return for each slot, the index in `sorted` behind its last key}
+    /// A counting sort. Returns, for each slot, the index in `sorted` after its last key.
     private static int[] sortBySlot(long[] unsorted, long[] sorted, int from, int to, int level) {
         int[] next = new int[SLOTS];
         for (int i = from; i < to; i++) {
@@ -164,7 +164,7 @@ final class Siblings {
         return (int) (key >>> (Integer.SIZE + Trie.BITS * level)) & (SLOTS - 1);
     }
 
-    /// Returns the node for the few znodes that their keys do not tell apart.
+    /// Returns the node for the few znodes whose keys collide.
     private Trie collisions(long[] equal, int from, int to) {
         Trie node = editor.putAt(null, znodes[(int) equal[from]], SORTED_LEVELS);
         for (int i = from + 1; i < to; i++) {

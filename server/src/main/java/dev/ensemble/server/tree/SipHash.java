@@ -20,7 +20,7 @@ final class SipHash implements NameHash {
 
     @Override
     public long of(byte[] name, int from, int to, int round) {
-        // Each round uses another key, derived from the secret one.
+        // Each round uses a different key, derived from the secret one.
         return hash(first + round * 0x9e37_79b9_7f4a_7c15L, second ^ round, name, from, to);
     }
 

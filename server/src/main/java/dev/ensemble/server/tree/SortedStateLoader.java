@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 
-/// Builds a tree from a stored state, like [Tree.Loader], and faster where the children of a znode
-/// follow each other in the order of their names: these become [Siblings]. Any other order gives
-/// the same tree.
+/// Builds a tree from a checkpoint, like [Tree.Loader], but faster where the children of a znode
+/// arrive consecutively in name order: these become [Siblings]. Any other order gives the same
+/// tree.
 public final class SortedStateLoader {
     private final Tree.Loader loader;
     private final TreeEditor editor;
@@ -33,7 +33,7 @@ public final class SortedStateLoader {
 
     /// Applies one change.
     ///
-    /// @throws IllegalArgumentException if a znode has no parent, so the state is damaged
+    /// @throws IllegalArgumentException if a znode has no parent, so the checkpoint is corrupt
     public void accept(StateChange change) {
         if (!(change instanceof StateChange.PutZnode node) || !collect(node)) {
             putSiblings();
@@ -41,7 +41,7 @@ public final class SortedStateLoader {
         }
     }
 
-    /// Returns false if the znode must be added by itself.
+    /// Returns false if the znode must be added individually.
     private boolean collect(StateChange.PutZnode node) {
         byte[] path = TreeEditor.utf8(node.path());
         if (path.length <= 1) {
@@ -61,7 +61,7 @@ public final class SortedStateLoader {
         return true;
     }
 
-    /// Ascending names prove that none comes twice.
+    /// Ascending names prove that there are no duplicates.
     private boolean isNextSibling(byte[] path, int start) {
         return start == nameStart
                 && Arrays.equals(path, 0, start, lastPath, 0, start)

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// One change of the state. The store writes them to disk, and a snapshot for a learner consists of
-/// them.
+/// One change of the replicated state. Checkpoints and snapshots for learners consist of these
+/// changes.
 public sealed interface StateChange {
     /// Returns the approximate heap size of this change, with its path, data and ACL.
     default long heapBytes() {

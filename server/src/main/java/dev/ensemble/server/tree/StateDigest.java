@@ -11,8 +11,8 @@ import java.util.List;
 ///
 /// The numbers are equal on every member. Since the digest is a sum, it does not depend on the
 /// order of changes, and a change costs the same in a large tree as in a small one. It detects
-/// members whose data differs after a fault; it does not protect against somebody who constructs
-/// two trees with the same digest.
+/// members whose data differs after a fault; it does not protect against deliberately constructed
+/// collisions.
 final class StateDigest {
     /// Must never change, since members compare their digests.
     private static final long KEY = 0x6469_6765_7374_2e31L;

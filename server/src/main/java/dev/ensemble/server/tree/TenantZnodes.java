@@ -73,8 +73,8 @@ public final class TenantZnodes {
     }
 
     /// The full path counts, not only the name, because checkpoints, snapshots and backups contain
-    /// it. The index of znodes with an owner holds it once more. An ACL counts for each znode that
-    /// has it, although equal ones are shared.
+    /// it. The owner index holds a second copy. An ACL counts for each znode that has it, although
+    /// equal ones are shared.
     static long metadataBytes(int pathBytes, long aclBytes, long owner) {
         return (owner == Owner.NONE ? 1L : 2L) * pathBytes + aclBytes;
     }
@@ -102,8 +102,8 @@ public final class TenantZnodes {
                 .iterator();
     }
 
-    /// Returns the index after the records or the limits at some paths may have changed; the same
-    /// instance if no tenant has.
+    /// Returns the index, updated for the paths whose records or limits may have changed; the same
+    /// instance if no tenant has changed.
     static Tenants updated(Tenants index, Set<String> paths, TreeEditor editor) {
         var changed = new HashMap<String, @Nullable Tenant>();
         for (String path : paths) {

@@ -43,7 +43,7 @@ public final class Tree implements StateSource {
 
     private final long zxid;
 
-    /// Version of the method that computes [#digest()]. Digests of different versions must not be
+    /// Version of the algorithm for [#digest()]. Digests of different versions must not be
     /// compared.
     public static final int DIGEST_VERSION = 1;
 
@@ -59,7 +59,7 @@ public final class Tree implements StateSource {
     final long znodeBytes;
 
     /// Total size of the znodes, ACLs and sessions that all versions up to this one have replaced
-    /// or removed. Only the difference between two versions has a meaning.
+    /// or removed. Only the difference between two versions is meaningful.
     final long releasedBytes;
 
     /// Like `releasedBytes`, for the inner nodes that were copied on the way to each change.
@@ -144,8 +144,8 @@ public final class Tree implements StateSource {
 
     /// Returns the next version of the tree, with the events and the result of the transaction.
     ///
-    /// @throws IllegalStateException if the transaction does not fit this version: it was prepared
-    ///     for another one, so the member's own state is wrong
+    /// @throws IllegalStateException if the transaction cannot be applied to this version: it was
+    ///     prepared for another one, so the member's own state is wrong
     public AppliedTxn apply(long zxid, TxnHeader header, Txn txn) {
         return new TxnApplier(new TreeEditor(this), zxid, header).apply(txn);
     }
@@ -312,7 +312,7 @@ public final class Tree implements StateSource {
     }
 
     /// Reports the changes from `older` to this version, with [StateChange.SetZxid] last. A znode
-    /// is added after its parent and removed after its children; there is no other order.
+    /// is added after its parent and removed after its children; no other order is guaranteed.
     ///
     /// @param older another version in the same process, or null to get the whole state
     public void diff(@Nullable Tree older, Consumer<StateChange> out) {
@@ -460,9 +460,9 @@ public final class Tree implements StateSource {
         return ParentZnode.of(znode).descendants;
     }
 
-    /// Builds a tree from a stored state and the log after it.
+    /// Builds a tree from a checkpoint and the log after it.
     ///
-    /// A znode must come after its parent. There is no other order, and the same change may come
+    /// A znode must come after its parent. No other order is required, and the same change may come
     /// more than once.
     public static final class Loader {
         final TreeEditor editor;
@@ -483,9 +483,9 @@ public final class Tree implements StateSource {
             zxid = tree.zxid();
         }
 
-        /// Applies one change of a stored state.
+        /// Applies one change of a checkpoint.
         ///
-        /// @throws IllegalArgumentException if a znode has no parent, so the state is damaged
+        /// @throws IllegalArgumentException if a znode has no parent, so the checkpoint is corrupt
         public void accept(StateChange change) {
             switch (change) {
                 case StateChange.PutZnode node -> editor.putStored(node);
@@ -497,11 +497,11 @@ public final class Tree implements StateSource {
             }
         }
 
-        /// Applies a transaction from the log. Unlike [Tree#apply] it creates no version for each
-        /// transaction, which makes a start faster.
+        /// Applies a transaction from the log. Unlike [Tree#apply] it does not create a version for
+        /// each transaction, which speeds up startup.
         ///
-        /// @throws IllegalStateException if the transaction does not fit the tree. The loader must
-        ///   not be used after that
+        /// @throws IllegalStateException if the transaction cannot be applied to the tree. The
+        ///     loader must not be used after that
         public void apply(long at, TxnHeader header, Txn txn) {
             new TxnApplier(editor, at, header).perform(txn);
             zxid = at;
@@ -516,7 +516,7 @@ public final class Tree implements StateSource {
         }
 
         /// Records that a child of this znode was created or deleted: raises the number of children
-        /// ever created and the pzxid. Values that are already higher stay.
+        /// ever created and the pzxid. Values that are already higher are kept.
         ///
         /// @param created number of children ever created at that time
         /// @param zxid of the create or delete
@@ -564,7 +564,6 @@ public final class Tree implements StateSource {
                             }));
         }
 
-        /// Sets the owner of a znode.
         public void putOwner(String path, long owner) {
             Object znode = requireZnode(path);
             StateChange.PutZnode is =

@@ -18,7 +18,7 @@ final class TreeDiff {
     private final Tree newer;
     private final Consumer<StateChange> out;
 
-    /// Takes the paths of new and changed znodes in place of `out`; null if `out` takes them.
+    /// Receives the paths of new and changed znodes instead of `out`; null if `out` receives them.
     private final @Nullable Consumer<String> putPaths;
 
     private @Nullable PreviousZnodes previous;

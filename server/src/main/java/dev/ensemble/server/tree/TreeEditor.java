@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/// Builds the next version of a tree, for one transaction or while a stored state is loaded. Used
-/// by one thread, and only once.
+/// Builds the next version of a tree, for one transaction or while a checkpoint is loaded. Used by
+/// one thread, and only once.
 ///
 /// Nodes that this editor created carry its `editId` and are changed in place; all others belong to
 /// older versions and are copied. The `editId` is higher than that of every version that the tree
@@ -59,7 +59,7 @@ final class TreeEditor {
     /// Paths at which `tenants` may be out of date; null for none.
     private @Nullable Set<String> changedTenants;
 
-    /// The ACL that a znode got last. The parts of a multi mostly have the same.
+    /// The most recently assigned ACL. The parts of a multi usually have the same one.
     private int lastAclId = AclTable.OPEN;
 
     private final Tree base;
@@ -114,7 +114,7 @@ final class TreeEditor {
         return tenants;
     }
 
-    /// Notes the tenant that a znode describes, by its ACL or as a limits znode.
+    /// Marks the tenant that a znode describes, by its ACL or as a limits znode, as changed.
     private void noteTenant(byte[] p, int aclId) {
         boolean isLimits = QuotaZnodes.isLimitsPath(p);
         if (isLimits || acls.entry(aclId).isTenantRecord()) {
@@ -224,12 +224,12 @@ final class TreeEditor {
                         ParentZnode.aclId(znode),
                         ParentZnode.aversion(znode));
         if (quotaCount > 0) {
-            noteTenant(p, AclTable.OPEN); // Only the limits of a tenant are in data.
+            noteTenant(p, AclTable.OPEN); // Data affects only a tenant's limits.
         }
         return replaceRecord(p, record, null);
     }
 
-    /// Returns the znode in its present state, or null.
+    /// Returns the znode in its current state, or null.
     @Nullable Object znode(String path) {
         return find(utf8(path.isEmpty() ? Paths.ROOT : path));
     }
@@ -266,7 +266,7 @@ final class TreeEditor {
         return change;
     }
 
-    /// Returns the id of an ACL, which has one more user now.
+    /// Returns the id of an ACL, and increments its user count.
     private int useAcl(List<Acl> acl) {
         AclTable same = acls.withUserIfEqual(lastAclId, acl);
         if (same != null) {
@@ -350,7 +350,7 @@ final class TreeEditor {
         addChild(parent, p, now, parent.childrenCreated, parent.pzxid);
     }
 
-    /// Returns the record of a stored znode, whose ACL has one more user now.
+    /// Returns the record of a stored znode, and increments the user count of its ACL.
     private byte[] storedRecord(StateChange.PutZnode node, byte[] p, int nameStart) {
         return ZnodeRecord.of(
                 p,
@@ -395,8 +395,8 @@ final class TreeEditor {
                 metadataBytes(p, record));
     }
 
-    /// Gives a znode the children that were collected for it. Its Stat changes only in their
-    /// number.
+    /// Gives a znode the children that were collected for it. In its Stat only the number of
+    /// children changes.
     void putChildren(byte[] parent, Siblings children) {
         ParentZnode was = ParentZnode.of(Objects.requireNonNull(find(parent)));
         ParentZnode now = was.with(was.record, children.trie());
@@ -424,7 +424,7 @@ final class TreeEditor {
     }
 
     /// Raises the number of children ever created and the pzxid of a znode. Values that are already
-    /// higher stay.
+    /// higher are kept.
     void raiseChildCounters(String path, int created, long pzxid) {
         byte[] p = utf8(path);
         Object znode = requireZnode(path, p);

@@ -6,8 +6,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Adds up what [Tree#heapBytes] will be for a stored state, without building the tree. So a
-/// command can stop loading before its heap is full, and still report the heap that it needs.
+/// Adds up what [Tree#heapBytes] will be for a checkpoint or backup, without building the tree.
+/// This lets a command stop loading before its heap is full, and still report the heap that it
+/// needs.
 public final class TreeSize {
     /// With more distinct ACLs or owners than this, each further occurrence counts as a new one.
     private static final int MAX_REMEMBERED = 50_000;

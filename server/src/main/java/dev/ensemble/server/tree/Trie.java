@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 final class Trie {
     static final int BITS = 5;
 
-    /// Number of levels that one hash is enough for.
+    /// Number of levels that one hash covers.
     static final int LEVELS = 60 / BITS;
 
     /// Id of the [TreeEditor] that created this node. Only that editor may change it.
@@ -200,7 +200,6 @@ final class Trie {
             return put(node, znode, hash(znode, level / LEVELS), level);
         }
 
-        /// Returns a new node.
         Trie node(int bitmap, Object[] slots) {
             return new Trie(editId, bitmap, slots);
         }

@@ -32,9 +32,6 @@ final class TxnApplier {
     private long pendingCount;
     private long pendingBytes;
 
-    /// Creates an applier for one transaction.
-    ///
-    /// @param editor of the tree to change
     TxnApplier(TreeEditor editor, long zxid, TxnHeader header) {
         this.zxid = zxid;
         this.header = header;
@@ -53,7 +50,8 @@ final class TxnApplier {
         return result;
     }
 
-    /// Like [#perform], but the usage znode of a quota may stay behind until the next call of that.
+    /// Like [#perform], but the usage znode of a quota may be stale until that method is next
+    /// called.
     TxnResult performPart(Txn txn) {
         return switch (txn) {
             case Txn.Create create -> create(create);
@@ -128,7 +126,7 @@ final class TxnApplier {
         return znode == null ? 0 : ZnodeRecord.dataLength(ParentZnode.record(znode));
     }
 
-    /// Sets the usage of a quota to the present totals, if `path` is the znode that holds it.
+    /// Sets the usage of a quota to the current totals, if `path` is the znode that holds it.
     void countQuotaUsage(String path) {
         String counted = QuotaZnodes.pathOfUsage(path);
         if (counted == null) {

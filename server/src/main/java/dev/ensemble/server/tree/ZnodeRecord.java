@@ -208,7 +208,7 @@ public final class ZnodeRecord {
         return (long) LONG.get(record, nameEnd(record) + 8);
     }
 
-    /// Returns the ACL id in the record. [ParentZnode#aclId] returns the one in force.
+    /// Returns the ACL id in the record. [ParentZnode#aclId] returns the effective one.
     static int acl(byte[] record) {
         return (int) INT.get(record, nameEnd(record) + 16);
     }

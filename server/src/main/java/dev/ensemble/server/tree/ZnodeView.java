@@ -86,7 +86,7 @@ public final class ZnodeView {
                         record, start, start + Math.min(maxBytes, ZnodeRecord.dataLength(record)));
     }
 
-    /// Returns the number of znodes in the subtree, with this one.
+    /// Returns the number of znodes in the subtree, including this one.
     public long subtreeZnodes() {
         return 1L + (znode instanceof ParentZnode parent ? parent.descendants : 0);
     }

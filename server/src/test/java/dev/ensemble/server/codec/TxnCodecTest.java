@@ -139,7 +139,7 @@ public final class TxnCodecTest {
         }
     }
 
-    /// Bytes with other values, repeated fields and unknown ones, or without their end.
+    /// Covers changed values, repeated and unknown fields, and truncated input.
     @ParameterizedTest
     @MethodSource("everyKind")
     void bothDecodersAgreeOnAnyBytes(Txn txn) {

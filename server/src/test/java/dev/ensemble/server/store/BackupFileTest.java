@@ -18,7 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 
-/// Reads backups, intact and damaged ones.
+/// Reads intact and corrupt backups.
 final class BackupFileTest {
     private static final HashKey OTHER = new HashKey(1, 2);
 

@@ -136,7 +136,7 @@ final class BackupRestoreTest {
         }
     }
 
-    /// Restores the first part of an ensemble whose three members all begin with the same data.
+    /// Restores one member of an ensemble whose three members all start from the same data.
     private RecoveredData together(int myid, Tree backup, long time) throws IOException {
         var disk = new CrashingDisk();
         var all = QuorumConfig.declared("", List.of(line(1), line(2), line(3)));
@@ -188,8 +188,8 @@ final class BackupRestoreTest {
                 "untouched");
     }
 
-    /// Crashes before each disk operation. The next start must refuse the folder, find it empty or
-    /// find everything, and the restore can be repeated.
+    /// Crashes before each disk operation. The next start must reject the directory, find it empty
+    /// or find everything, and the restore can be retried.
     @ParameterizedTest
     @EnumSource
     void crashBeforeEveryOperation(CrashingDisk.Loss loss) throws Exception {
@@ -299,7 +299,7 @@ final class BackupRestoreTest {
         return count;
     }
 
-    /// The member must never take an interrupted restore for damage and start empty.
+    /// The member must never mistake an interrupted restore for corruption and start empty.
     private void assertOldOrNewOrNoStart(CrashingDisk found, Tree backup) throws IOException {
         try (Store store = open(found, null)) {
             if (store.recovered().tree().stat("/old") == null) {

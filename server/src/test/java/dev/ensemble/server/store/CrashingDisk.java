@@ -95,7 +95,7 @@ public final class CrashingDisk implements Disk {
     private boolean ignoresForce;
     private String unreadable = "/";
 
-    /// Loses power before the operation that follows `count` more.
+    /// Loses power after `count` more operations.
     public void crashAfter(long count) {
         crashAt = operations + count;
     }
@@ -106,18 +106,17 @@ public final class CrashingDisk implements Disk {
         crashAt = Long.MAX_VALUE;
     }
 
-    /// Lets one operation fail, after `count` more. After a failed sync the data can still be read,
-    /// but later syncs do not make it durable, as on Linux.
+    /// Makes one operation fail, after `count` more. After a failed sync the data can still be
+    /// read, but later syncs do not make it durable, as on Linux.
     void failAfter(long count) {
         failAt = operations + count;
     }
 
-    /// From here on [#exists] fails for files with this name; an empty name ends this.
+    /// From here on [#exists] fails for files with this name; an empty name resets this.
     void hide(String name) {
         unreadable = name.isEmpty() ? "/" : name;
     }
 
-    /// Advances the clock.
     void advanceTime(long millis) {
         nowMillis += millis;
     }
@@ -321,7 +320,7 @@ public final class CrashingDisk implements Disk {
         }
         step();
         if (parent(from) != parent(to)) {
-            // A rename is atomic: the old name does not go before the new one is durable.
+            // A rename is atomic: the old name is not removed before the new one is durable.
             parent(to).change(single(lastName(to), node));
             parent(to).durable.put(lastName(to), node);
             parent(from).change(single(lastName(from), null));

@@ -17,23 +17,23 @@ public final class CrashingMirrorDisk {
         this.random = new Random(seed);
     }
 
-    /// Returns whether this was thrown since the disk has lost power.
+    /// Returns whether this was thrown because the disk has lost power.
     public static boolean isCrash(Throwable thrown) {
         return thrown instanceof CrashingDisk.Crash;
     }
 
-    /// Loses power before the operation that follows `count` more.
+    /// Loses power after `count` more operations.
     public void crashAfter(long count) {
         disk.crashAfter(count);
     }
 
-    /// The process has ended. What was not synced is there, lost, or there in part.
+    /// Simulates a restart. Unsynced data is kept, lost, or partly kept.
     public void restart() {
         CrashingDisk.Loss[] losses = CrashingDisk.Loss.values();
         disk = disk.after(losses[random.nextInt(losses.length)], random);
     }
 
-    /// Returns whether the data are those of a member.
+    /// Returns whether the data is that of a member.
     public boolean isMember() throws IOException {
         return disk.exists(IdentityFile.FILE.name());
     }

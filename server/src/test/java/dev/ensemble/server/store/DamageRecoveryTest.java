@@ -49,8 +49,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
 
-/// Starts on damaged files (safety rule 22). The member has written 40 transactions, has a
-/// checkpoint at the 30th, and was killed.
+/// Starts on corrupt or missing files (safety rule 22). The member has written 40 transactions, has
+/// a checkpoint at the 30th, and was killed.
 final class DamageRecoveryTest {
     private final Random random = new Random(1);
     private final StateEngine.Opener opener = folder -> FileStateEngine.open(this.disk, folder);
@@ -374,7 +374,8 @@ final class DamageRecoveryTest {
         assertEquals(found.identity().incarnation(), start().identity().incarnation());
     }
 
-    /// Wherever a crash interrupts a start, the next one knows as much and has as much.
+    /// Wherever a crash interrupts startup, the next start loses neither data nor the record of the
+    /// damage.
     @ParameterizedTest
     @ValueSource(strings = {"entry", "checkpoint", "checkpoint and entry", "epochs and entry"})
     void crashDuringRecoveryLosesNothing(String lost) throws IOException {
@@ -440,7 +441,7 @@ final class DamageRecoveryTest {
         assertNotNull(salvage(null).loss());
     }
 
-    /// After a power loss the end marker may not know the last write.
+    /// After a power loss the end marker may not include the last write.
     @Test
     void loneServerReportsAndKeepsAnUnreadableEnd() throws IOException {
         options = options.withAlone(true);

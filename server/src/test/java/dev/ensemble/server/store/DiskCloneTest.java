@@ -75,7 +75,7 @@ final class DiskCloneTest {
 
     /// Appends znodes to the data of member 2. The last one is not known to be committed.
     ///
-    /// @param checkpoint number of znodes in the stored state; 0 to leave it
+    /// @param checkpoint number of znodes in the checkpoint; 0 to leave it unchanged
     private static DiskCopy write(DiskCopy at, String ensemble, int znodes, int checkpoint)
             throws IOException, InterruptedException {
         try (Store store = open(at, 2)) {
@@ -156,7 +156,7 @@ final class DiskCloneTest {
         }
     }
 
-    /// Returns a disk that ends the process before a change, once the shared count is used up.
+    /// Returns a disk that simulates a kill before a change, once the shared count is used up.
     private static Disk killedAfter(Disk disk, AtomicInteger changes) {
         Set<String> changing = Set.of("makeFolder", "rename");
         return (Disk)
@@ -267,7 +267,7 @@ final class DiskCloneTest {
             file.seek(end);
             file.writeBytes("the second half of a batch");
         }
-        Files.delete(segment.resolveSibling("end")); // It says that the log was closed.
+        Files.delete(segment.resolveSibling("end")); // It marks the log as closed.
         assertInstanceOf(Outcome.Seeded.class, clone(own, 1));
         assertSeed(own, 3);
         assertTrue(

@@ -21,7 +21,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Random;
 
-/// Checks that neither a crash nor a lost disk block takes back an accepted epoch.
+/// Checks that neither a crash nor a lost disk block rolls back an accepted epoch.
 final class EpochsFileTest {
     private static final int BLOCK_BYTES = 4096;
     private static final int BLOCKS = 4;
@@ -144,7 +144,7 @@ final class EpochsFileTest {
         CrashingDisk good = disk;
         for (int i = 0; i < 100; i++) {
             disk = good.after(CrashingDisk.Loss.KEPT, random);
-            // Damages both copies in the slot that was written last, so the other slot is used.
+            // Corrupts both copies in the slot that was written last, so the other slot is used.
             disk.flip(EpochsFile.NAME, 2 * BLOCK_BYTES + i % 58, random.nextInt(8));
             disk.flip(EpochsFile.NAME, 3 * BLOCK_BYTES + i % 58, random.nextInt(8));
             assertEquals(new Epochs(1, 0), read());

@@ -43,7 +43,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/// Opens a data folder that an older release wrote, and checks that it contains the same data.
+/// Opens a data directory that an older release wrote, and checks that it contains the same data.
 final class FrozenDataTest {
     private static final String DATA = "data.zip";
     private static final String CONTENT = "data.txt";
@@ -187,11 +187,11 @@ final class FrozenDataTest {
         };
     }
 
-    // Creating the stored files.
+    // Generation of the frozen files.
 
     /// Stores the data that this release writes, for tests of later releases.
     ///
-    /// @param arguments the folder `src/test/resources`
+    /// @param arguments the directory `src/test/resources`
     static void main(String[] arguments) throws Exception {
         Path resources = Path.of(arguments[0]);
         FrozenFormats.write(resources, SCHEMA, StoreProto.getDescriptor().toProto().toByteArray());
@@ -199,7 +199,7 @@ final class FrozenDataTest {
         fill(folder);
         byte[] packed = pack(folder);
         FrozenFormats.write(resources, DATA, packed);
-        // The text describes the packed data, so that both fit together.
+        // The text is generated from the packed data, so that the two match.
         Path again = Files.createTempDirectory("frozen");
         unpack(packed, again);
         FrozenFormats.write(resources, CONTENT, content(again).getBytes(StandardCharsets.UTF_8));

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 
 /// Compares history with the trees that a member has seen, also after parts of it were lost.
 final class HistoryTest {
-    /// Room for about two znodes, so that every question needs many windows.
+    /// Room for about two znodes, so that every query needs many windows.
     private static final long TINY_WINDOW_BYTES = 900;
 
     static LongStream seeds() {
@@ -106,7 +106,7 @@ final class HistoryTest {
         assertEquals(expected.size(), listed.size());
         for (int i = 0; i < listed.size(); i++) {
             RecordedHistory.Seen seen = expected.get(i);
-            // A stamp may have been lost with the log before the history.
+            // A stamp may have been deleted with the log that precedes the history.
             boolean isUnknown =
                     listed.get(i).address() == null
                             && view.begin() > Zxid.of(Zxid.epoch(seen.zxid()), 0);

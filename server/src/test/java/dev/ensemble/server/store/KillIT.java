@@ -18,8 +18,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/// Kills a process that writes, several times on the same folder, and checks that everything it had
-/// reported as durable is there.
+/// Repeatedly kills a process that writes to the same directory, and checks that everything it had
+/// reported as durable survives.
 @Timeout(1800)
 final class KillIT {
     private static final int KILLS = 4;

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// Log and trees that are kept for learners that are behind.
+/// Tests the log and the trees that are kept for lagging learners.
 @Timeout(600)
 final class LearnerNeedsTest {
     private static final StoreOptions SMALL = TestStoreOptions.TINY;
@@ -109,7 +109,7 @@ final class LearnerNeedsTest {
         return loader.finish();
     }
 
-    /// Returns the bytes of log after the learner's last zxid that are left once the state is
+    /// Returns the bytes of log after the learner's last zxid that are left once the checkpoint is
     /// stored; -1 if some are missing.
     private long bytesLeft(Store store, LogWriter log, Tree tree)
             throws IOException, InterruptedException {

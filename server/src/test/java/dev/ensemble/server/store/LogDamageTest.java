@@ -151,7 +151,7 @@ final class LogDamageTest {
         assertEquals(damage, open(swapped).damage());
     }
 
-    /// An acknowledged write costs one sync, and the marker still knows of it after a kill.
+    /// An acknowledged write costs one sync, and the marker still includes it after a kill.
     @Test
     void endMarkerIsNotSyncedWithEachBatch() throws IOException {
         try (TxnLog log = create()) {

@@ -49,7 +49,7 @@ final class LogWriterTest {
                 }
             };
 
-    /// Holds the log thread up from its first report on, as a disk does that stops answering.
+    /// Blocks the log thread from its first report on, like a disk that hangs.
     private final class Gate implements LogWriter.Listener {
         final CountDownLatch closed = new CountDownLatch(1);
         final CountDownLatch open = new CountDownLatch(1);
@@ -192,7 +192,7 @@ final class LogWriterTest {
             for (long i = 2; i <= last; i++) {
                 log.submitInTurn(++id, append(i));
                 if (i % 50 == 0) {
-                    log.submitInTurn(++id, new DiskOp.StoreEpochs(1, 1)); // For the log thread.
+                    log.submitInTurn(++id, new DiskOp.StoreEpochs(1, 1)); // Needs the log thread.
                 }
                 if (i % 5 == 0) {
                     log.endTurn();
@@ -207,8 +207,8 @@ final class LogWriterTest {
         }
     }
 
-    /// The peer thread submits operations while the disk does not answer, and must go on.
-    /// Everything that it submitted is written once the disk answers again.
+    /// The peer thread submits operations while the disk hangs, and must not block. Everything that
+    /// it submitted is written once the disk recovers.
     @Test
     void submittingNeverWaitsForTheDisk() throws Exception {
         var gate = new Gate();

@@ -53,7 +53,7 @@ final class MirrorStoreTest {
                 ids::nextLong);
     }
 
-    /// Does all that is left, from any state in which a crash may have left the folder.
+    /// Completes the remaining steps, from any state in which a crash may have left the directory.
     private void mirrorAndCut(CrashingDisk disk, Tree first, Tree last) throws IOException {
         if (disk.exists(IdentityFile.FILE.name())) {
             return;

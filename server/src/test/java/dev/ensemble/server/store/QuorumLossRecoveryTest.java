@@ -146,7 +146,7 @@ final class QuorumLossRecoveryTest {
         }
     }
 
-    /// The other members may have had many leaders while the survivor was away. A member refuses
+    /// The other members may have had many leaders while the survivor was away. A member rejects
     /// clients that have seen a higher zxid than its own, so the survivor must continue with a
     /// higher one.
     @Test

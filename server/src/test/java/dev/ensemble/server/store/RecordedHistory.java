@@ -182,7 +182,7 @@ final class RecordedHistory {
                 identities);
     }
 
-    /// Commits an operator's change of a tenant.
+    /// Commits the operator's change of a tenant.
     void change(ClaimChange change) throws IOException {
         commitAsServer(((ClaimChange.Decision.Propose) change.decide(tree())).txn());
     }
@@ -288,7 +288,7 @@ final class RecordedHistory {
         store.diskOperations().perform(List.of(new DiskOperations.MemberOp(0, op)), _ -> {});
     }
 
-    /// Appends an entry that is never committed and cuts it off, as after a change of leader.
+    /// Appends an entry that is never committed and truncates it, as after a leader change.
     void newEpoch() throws IOException {
         var lost = new Txn.Create("/never", null, Acl.OPEN, 0);
         perform(
@@ -312,7 +312,7 @@ final class RecordedHistory {
                 .perform(List.of(new DiskOperations.TrimLog(store.stateZxid())), _ -> {});
     }
 
-    /// Returns the files of state and log with this suffix, oldest first.
+    /// Returns the checkpoint and log files with this suffix, oldest first.
     List<String> files(String suffix) {
         return disk.list(Disk.ROOT).stream()
                 .flatMap(folder -> disk.list(folder).stream().map(name -> folder + "/" + name))

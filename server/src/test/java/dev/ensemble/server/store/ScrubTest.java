@@ -38,7 +38,7 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
-/// Damages each kind of file of a running store on a [CrashingDisk]. [StoreModel] checks that the
+/// Corrupts each kind of file of a running store on a [CrashingDisk]. [StoreModel] checks that the
 /// next start has every confirmed operation.
 final class ScrubTest {
     enum Target {
@@ -338,7 +338,7 @@ final class ScrubTest {
         assertFalse(member.disk.exists(first));
     }
 
-    /// Only a running repair excuses a log thread that waits, not one that is postponed.
+    /// Only a running repair justifies a blocked log thread; a postponed one does not.
     @Test
     void postponedRepairIsNotRunning() throws Exception {
         var member = new Member(7);
@@ -434,7 +434,8 @@ final class ScrubTest {
         }
     }
 
-    /// The reader returns what precedes the damage, and then nothing, which means a snapshot.
+    /// The reader returns what precedes the corruption and then nothing, so the learner gets a
+    /// snapshot.
     @ParameterizedTest
     @EnumSource(names = "READ_ERROR", mode = EnumSource.Mode.EXCLUDE)
     void learnerIsNeverServedAcrossDamage(Fault fault) throws Exception {

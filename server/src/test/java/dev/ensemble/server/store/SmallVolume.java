@@ -23,7 +23,7 @@ public final class SmallVolume implements AutoCloseable {
         this.folder = folder;
     }
 
-    /// Mounts a volume. Skips the test with a message if this process has no right to mount.
+    /// Mounts a volume. Skips the test with a message if this process has no permission to mount.
     public static SmallVolume mount(Path folder, int megabytes) throws IOException {
         Files.createDirectories(folder);
         String size = "size=" + megabytes + "m";

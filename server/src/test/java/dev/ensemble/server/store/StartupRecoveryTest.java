@@ -37,7 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/// Opens data folders after losses and damage, and checks what the member trusts.
+/// Opens data directories after data loss and corruption, and checks what the member trusts.
 final class StartupRecoveryTest {
     private static final StoreOptions SMALL = TestStoreOptions.TINY;
 
@@ -106,7 +106,7 @@ final class StartupRecoveryTest {
         }
     }
 
-    /// @param committed the entry is the 41st, so it is applied at the start or only read
+    /// @param committed the entry is the 41st, so it is either applied at startup or only read
     @ParameterizedTest
     @ValueSource(longs = {40, 41})
     void anEntryOfALaterReleaseStopsTheStart(long committed) throws Exception {
@@ -177,7 +177,7 @@ final class StartupRecoveryTest {
         assertEquals(Math.min(kept, full), segments() - 1);
     }
 
-    /// A crash interrupts the first write to a new segment, while the stored state contains
+    /// A crash interrupts the first write to a new segment, while the checkpoint contains
     /// everything before it. The next transaction must go into a new segment, whether or not the
     /// one before is full: otherwise the log would have a gap.
     @Test
@@ -246,7 +246,7 @@ final class StartupRecoveryTest {
         }
     }
 
-    /// Damage to this file does not affect the member's own data.
+    /// Corruption of this file does not affect the member's own data.
     @Test
     void seenStartsOfOtherMembersAreStored() throws IOException {
         var seen =

@@ -62,9 +62,9 @@ final class StoreCrashTest {
         return disk.operations();
     }
 
-    /// The process ends before some operation, by a kill or a failed operation, and the power is
-    /// lost directly after the next start. Data that this start found must survive, since other
-    /// members know of it by then. So a start must write again what may not be durable.
+    /// The process stops before some operation, because of a kill or a failed operation, and the
+    /// power is lost directly after the next start. Data that this start found must survive, since
+    /// other members know of it by then. So startup must rewrite what may not be durable.
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void powerLossAfterTheNextStart(long seed) throws Exception {
@@ -200,8 +200,8 @@ final class StoreCrashTest {
         assertTrue(refused > 5, "only " + refused + " flushes found no space");
     }
 
-    /// If the disk does not answer whether a file exists, the start must fail and not treat the
-    /// file as lost. The next start finds everything.
+    /// If checking whether a file exists fails, startup must fail and not treat the file as lost.
+    /// The next start finds everything.
     @Test
     void failedLookUpIsNotTreatedAsLoss() throws Exception {
         var model = new StoreModel(7);

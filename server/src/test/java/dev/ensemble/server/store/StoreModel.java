@@ -215,7 +215,7 @@ final class StoreModel {
         return moments.getLast();
     }
 
-    /// Lets the store know the committed tree, as the member's loop does.
+    /// Publishes the committed tree to the store, as the member's loop does.
     ///
     /// @param wholeLog whether the leader has committed everything in the log first
     void publishCommitted(boolean wholeLog) {

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Writes the data of a member for tests of its start. Each transaction of epoch 1 creates a znode.
+/// Writes the data of a member for startup tests. Each transaction of epoch 1 creates a znode.
 final class StoredMember {
     private StoredMember() {}
 

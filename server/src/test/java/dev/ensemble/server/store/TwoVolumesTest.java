@@ -55,9 +55,7 @@ final class TwoVolumesTest {
                 folder.resolve(state), folder.resolve(log), myid, HashKey.KNOWN, options, null);
     }
 
-    /// Writes the data of a member with five transactions and a stored state at the third.
-    ///
-    /// @return the member's identity
+    /// Writes the data of a member with five transactions and a checkpoint at the third.
     private MemberIdentity write(String state, String log, int myid) throws Exception {
         List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
         var listener =
@@ -153,7 +151,7 @@ final class TwoVolumesTest {
         }
         StoreException noLog = assertThrows(StoreException.class, () -> open("s1", "new", 1));
         assertTrue(refusal(noLog).contains("whose log is not in dataLogDir"), refusal(noLog));
-        // The refused starts changed nothing, so the right pairs still open.
+        // The rejected starts changed nothing, so the matching pairs still open.
         open("s1", "l1", 1).close();
         open("s2", "l2", 2).close();
     }
@@ -316,7 +314,7 @@ final class TwoVolumesTest {
         }
     }
 
-    /// A log folder that still has files is not a lost volume.
+    /// A log directory that still has files is not a lost volume.
     @Test
     void damagedLogIsNotTreatedAsLostVolume() throws Exception {
         write("s", "l", 1);

@@ -265,7 +265,7 @@ final class UndoTest {
         history.deleteAll(1, "/app/queue/item-0000000002");
         Tree before = history.tree();
 
-        // The leader checks again, since writes may be on their way while history is read.
+        // The leader checks again, since writes may be in flight while history is read.
         var rejected = new ArrayList<String>();
         history.edit(
                 List.of(

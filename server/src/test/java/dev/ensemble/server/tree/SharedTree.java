@@ -73,7 +73,7 @@ final class SharedTree {
         return new Reads(RULES).read(request, tree, 0, identities);
     }
 
-    /// Makes a change of the operator, which must not be refused.
+    /// Applies a change by the operator, which must not be rejected.
     void change(ClaimChange change) {
         switch (change.decide(tree)) {
             case Decision.Propose(Txn txn) -> apply(0, txn);

@@ -41,7 +41,7 @@ final class SortedStateLoaderTest {
         return paths;
     }
 
-    /// @param mask the bits that names can differ in, in their first hash
+    /// @param mask the bits of the first hash in which names can differ
     @ParameterizedTest
     @ValueSource(longs = {-1, 0xffff_ffff_0000_00ffL, 3})
     void manySiblingsGetTheTrieThatSingleOnesMake(long mask) {

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// Holds the isolation promise of `docs/multi-tenancy.md` against random requests: two other
+/// Tests the isolation guarantee of `docs/multi-tenancy.md` with random requests: two other
 /// clients, one of them a tenant itself, write before and after a tenant is created.
 ///
 /// `-Densemble.seeds=N` runs N seeds.
@@ -48,7 +48,7 @@ final class TenantIsolationTest {
 
     private static final Id NEIGHBOUR = new Id("digest", "other:1");
 
-    /// What another client has if it logs in with the tenant's user name and a wrong password.
+    /// The identity of a client that logs in with the tenant's user name and a wrong password.
     private static final Id WRONG_PASSWORD = new Id("digest", "app:3");
 
     /// An identity that the tenant invents, and keeps after it is revoked.
@@ -188,7 +188,8 @@ final class TenantIsolationTest {
         }
     }
 
-    /// Counts the tenant's znodes one by one, and weighs them by removing them from the tree.
+    /// Counts the tenant's znodes one by one, and measures their heap by removing them from the
+    /// tree.
     private void assertWithinShare() {
         Tree tree = shared.tree;
         assertEquals(LIMITS, tenant().limits());

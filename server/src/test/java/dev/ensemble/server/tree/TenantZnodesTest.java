@@ -33,7 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Claimed znodes: who gets them, and what clients can do there.
+/// Tenant znodes: who gets them, and what clients can do there.
 final class TenantZnodesTest {
     private static final String PATH = "/search/solr";
     private static final String OWNER = "search/solr";
@@ -78,7 +78,7 @@ final class TenantZnodesTest {
                 refusal(claim("/temporary/solr", OWNER, "solr:1")));
     }
 
-    /// Only the superuser may delete a claimed znode, though anyone may delete children of the
+    /// Only the superuser may delete a tenant's znode, though anyone may delete children of the
     /// root.
     @Test
     void anEmptyClaimedZnodeCannotBeDeleted() {
@@ -144,7 +144,7 @@ final class TenantZnodesTest {
         assertFalse(TenantZnodes.outdatedAcls(tree, PATH).hasNext());
     }
 
-    /// The limits count without `enforceQuota`, and the application cannot change them or set
+    /// The limits apply without `enforceQuota`, and the application cannot change them or set
     /// others.
     @Test
     void theQuotaIsHard() {
@@ -191,7 +191,7 @@ final class TenantZnodesTest {
         assertEquals(Acl.READ_ONLY, tree.acl(quota + "/zookeeper_limits"));
     }
 
-    /// Each znode may have 1 KiB of path and ACL for free, also if only the data is limited.
+    /// Each znode may have 1 KiB of path and ACL for free, even if only the data is limited.
     @ParameterizedTest
     @CsvSource({"-1", "3"})
     void longPathsAndAclsCountAsData(long znodes) {

@@ -24,7 +24,7 @@ final class TreeHeapSizeTest {
     private static final TxnHeader HEADER = new TxnHeader(0, 1, 1, 1, 1000);
     private static final int MIB = 1 << 20;
 
-    /// Kinds of trees, each dominated by another part of the estimate.
+    /// Kinds of trees, each dominated by a different part of the estimate.
     enum Shape {
         SMALL_ZNODES(100_000, i -> create("/znode-" + i, 100)),
         CHANGED_ZNODES(

@@ -287,7 +287,7 @@ final class TreeModelTest {
             return Objects.requireNonNull(nodes.get(path));
         }
 
-        /// @return a path whose parent exists
+        /// Returns a path whose parent exists.
         private String anyPath() {
             List<String> all = new ArrayList<>(nodes.keySet());
             String parent = all.get(random.nextInt(all.size()));

@@ -5,33 +5,32 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// File operations of the store on a member's data folder. A crash may happen before or after any
-/// of them.
+/// File operations of the store on a member's data directory. A crash may happen before or after
+/// any of them.
 ///
 /// An interface, so that tests can use a disk that loses power; [FolderDisk] is the real one. Names
-/// are relative to the data folder, with `/` as separator. Written data survives a power loss only
-/// after [File#force], and created, renamed or deleted names only after [#syncFolder].
+/// are relative to the data directory, with `/` as separator. Written data survives a power loss
+/// only after [File#force], and created, renamed or deleted names only after [#syncFolder].
 public interface Disk extends Closeable {
-    /// Name of the data folder itself.
+    /// Name of the data directory itself.
     String ROOT = "";
 
-    /// Returns the sorted names of the files in a folder; empty if the folder does not exist.
+    /// Returns the sorted names of the files in a directory; empty if it does not exist.
     List<String> list(String folder) throws IOException;
 
-    /// Returns whether a file or folder exists.
+    /// Returns whether a file or directory exists.
     ///
-    /// @throws IOException if the disk does not answer. The caller must not treat the file as
-    ///     missing then
+    /// @throws IOException if the lookup fails. The caller must not treat the file as missing then
     boolean exists(String name) throws IOException;
 
-    /// Creates a folder if it does not exist.
+    /// Creates a directory if it does not exist.
     void makeFolder(String name) throws IOException;
 
-    /// Creates an empty file, in place of an existing one.
+    /// Creates an empty file, replacing an existing one.
     File create(String name) throws IOException;
 
-    /// Creates a file of zeroes whose space is really allocated, so that writing into it cannot
-    /// fail for lack of space.
+    /// Creates a zero-filled file that is not sparse, so that writing into it cannot fail for lack
+    /// of space.
     void allocate(String name, long bytes) throws IOException;
 
     /// Opens a file for reading and writing.
@@ -41,20 +40,20 @@ public interface Disk extends Closeable {
     /// system allows. Must not be called for a locked file: closing any descriptor drops the lock.
     default void evictFromCache(String name) {}
 
-    /// Renames a file or folder. Replaces an existing file.
+    /// Renames a file or directory. Replaces an existing file.
     void rename(String from, String to) throws IOException;
 
-    /// Makes created, renamed and deleted names in a folder durable.
+    /// Makes created, renamed and deleted names in a directory durable.
     void syncFolder(String name) throws IOException;
 
     /// Returns the time since a file was last written to, by the wall clock; 0 if that time is in
     /// the future.
     long ageMillis(String name) throws IOException;
 
-    /// Deletes a file, or a folder with its content. Does nothing if it does not exist.
+    /// Deletes a file, or a directory with its content. Does nothing if it does not exist.
     void delete(String name) throws IOException;
 
-    /// Returns the free space for files in a folder in bytes. For [#ROOT], the free space of the
+    /// Returns the free space for files in a directory in bytes. For [#ROOT], the free space of the
     /// fullest volume.
     long freeBytes(String folder) throws IOException;
 

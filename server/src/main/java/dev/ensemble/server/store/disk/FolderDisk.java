@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// [Disk] for a folder of the file system.
+/// [Disk] for a directory of the file system.
 public final class FolderDisk implements Disk {
     private static final Logger LOG = LoggerFactory.getLogger(FolderDisk.class);
     private static final String LOCK = "lock";
@@ -41,7 +41,7 @@ public final class FolderDisk implements Disk {
         this.lock = lock;
     }
 
-    /// Opens a data folder for this process alone, and creates it if needed.
+    /// Opens a data directory exclusively, and creates it if needed.
     ///
     /// @throws StoreException if another process is using it
     public static FolderDisk lock(Path root) throws IOException {
@@ -74,9 +74,9 @@ public final class FolderDisk implements Disk {
         return new FolderDisk(root, channel);
     }
 
-    /// Removes the permissions of other users, since the folder contains all data regardless of
+    /// Removes the permissions of other users, since the directory contains all data regardless of
     /// ACLs, and the passwords of open sessions. The group keeps its permissions if it may write to
-    /// the parent folder, as on Kubernetes volumes with an `fsGroup`.
+    /// the parent directory, as on Kubernetes volumes with an `fsGroup`.
     private static void close(Path root) throws IOException {
         Path around = root.toAbsolutePath().getParent();
         try {
@@ -104,12 +104,12 @@ public final class FolderDisk implements Disk {
         }
     }
 
-    /// Opens a data folder read-only, also while a member is using it.
+    /// Opens a data directory read-only, even while a member is using it.
     public static FolderDisk openReadOnly(Path root) {
         return new FolderDisk(root, null);
     }
 
-    /// Checks that no process has locked a data folder, which may be on a read-only volume.
+    /// Checks that no process has locked a data directory, which may be on a read-only volume.
     ///
     /// @throws StoreException if one has
     public static void requireUnused(Path root) throws IOException {
@@ -134,7 +134,7 @@ public final class FolderDisk implements Disk {
             FileLock held = channel.tryLock();
             return held != null;
         } catch (OverlappingFileLockException _) {
-            return false; // This process itself already uses the folder.
+            return false; // This process already uses the directory.
         }
     }
 
@@ -163,7 +163,7 @@ public final class FolderDisk implements Disk {
         }
     }
 
-    /// Not `Files.exists`, which also returns false if the disk does not answer.
+    /// Avoids `Files.exists`, which also returns false on an I/O error.
     @Override
     public boolean exists(String name) throws IOException {
         try {
@@ -203,7 +203,7 @@ public final class FolderDisk implements Disk {
 
     @Override
     public File open(String name) throws IOException {
-        // Read-only use must work without the permission to write.
+        // Read-only use must work without write permission.
         return new Channel(
                 path(name),
                 lock == null
@@ -272,10 +272,10 @@ public final class FolderDisk implements Disk {
                 });
     }
 
-    /// Not through `FileStore`, which looks for a mount point: `/` is none in a chroot.
+    /// Avoids `FileStore`, which looks for a mount point: in a chroot, `/` is not one.
     @Override
     public long freeBytes(String folder) throws IOException {
-        totalBytes(); // Tells an unreadable disk from a full one.
+        totalBytes(); // Distinguishes an unreadable disk from a full one.
         return root.toFile().getUsableSpace();
     }
 
@@ -284,7 +284,7 @@ public final class FolderDisk implements Disk {
         try {
             return Files.getFileStore(root).type().equals("tmpfs");
         } catch (IOException _) {
-            return false; // The system does not say.
+            return false; // The file system type is unknown.
         }
     }
 

@@ -2,9 +2,9 @@ package dev.ensemble.server.store.disk;
 
 import java.io.IOException;
 
-/// How much history a member keeps. The first limit that is reached counts; 0 turns history off.
+/// How much history a member keeps. The first limit that is reached applies; 0 disables history.
 ///
-/// @param bytes for undo files and the log that they need; negative to choose by the volume
+/// @param bytes for undo files and the log that they need; negative to derive it from the volume
 /// @param millis age of the oldest change
 public record HistoryLimits(long bytes, long millis) {
     public static final HistoryLimits OFF = new HistoryLimits(0, 0);

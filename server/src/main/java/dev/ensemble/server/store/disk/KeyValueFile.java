@@ -49,14 +49,14 @@ public record KeyValueFile(String name) {
 
     /// Returns the values in the file, without version and checksum.
     ///
-    /// @throws DamagedException if the file is damaged
+    /// @throws DamagedException if the file is corrupt
     public Map<String, String> read(Disk disk) throws IOException {
         return parse(1, new String(disk.read(name), StandardCharsets.UTF_8));
     }
 
     /// Returns the values in a text made by [#bytes].
     ///
-    /// @throws DamagedException if the text is damaged
+    /// @throws DamagedException if the text is corrupt
     public Map<String, String> parse(int version, String text) throws IOException {
         int last = checksumLine(text);
         if (last < 0) {

@@ -2,7 +2,8 @@ package dev.ensemble.server.store.disk;
 
 import java.io.IOException;
 
-/// The disk is full. The failed operation had no effect and can be repeated once there is space.
+/// Thrown when the disk is full. The failed operation had no effect and can be retried once there
+/// is space.
 public final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 

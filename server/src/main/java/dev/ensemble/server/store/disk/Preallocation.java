@@ -48,7 +48,7 @@ final class Preallocation {
                 .orElse(null);
     }
 
-    /// Creates a file of zeroes with allocated space, in place of an existing one.
+    /// Creates a zero-filled file with allocated space, replacing an existing one.
     ///
     /// @return false if the system does not support this; the file must not be used then
     /// @throws IOException if there is not enough space

@@ -2,8 +2,8 @@ package dev.ensemble.server.store.disk;
 
 import java.io.IOException;
 
-/// The data folder needs a decision of the operator. The message says what is wrong and what can be
-/// done.
+/// Thrown when the data directory needs an administrator's decision. The message describes the
+/// problem and the possible remedies.
 public class StoreException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -6,17 +6,16 @@ import java.util.function.LongUnaryOperator;
 ///
 /// @param segmentBytes maximum size of a log segment; a single larger batch gets its own segment
 /// @param growBytes step by which a segment is extended with zeroes before it is written to, since
-///   a sync takes longer if the file grows
+///     a sync takes longer if the file grows
 /// @param batchBytes maximum size of a batch, which shares one fsync; a single larger transaction
-///   gets its own batch
-/// @param queueBytes size of the operations that wait for the log thread from which on
-///   [LogWriter#isFull] says so
-/// @param retention how much of the log is kept although the stored state contains it
+///     gets its own batch
+/// @param queueBytes size of the log thread's queue at which [LogWriter#isFull] becomes true
+/// @param retention how much of the log is kept although the checkpoint covers it
 /// @param reserveSegments number of segments whose disk space is reserved for a full disk
-/// @param trustEmptyLog whether an empty log folder beside a stored state means that the log volume
-///   was lost. Otherwise it is treated as a volume that is not mounted, and the start fails
-/// @param alone whether there is no other voter to copy from, so that corrupt data is never given
-///   up
+/// @param trustEmptyLog whether an empty log directory beside a checkpoint means that the log
+///     volume was lost. Otherwise it is treated as an unmounted volume, and startup fails
+/// @param alone whether there is no other voter to copy from, so that corrupt data is never
+///     discarded
 /// @param memory how much of the heap the store may use
 
 public record StoreOptions(
@@ -54,14 +53,12 @@ public record StoreOptions(
 
     /// Heap limits, in bytes.
     ///
-    /// @param oldVersionBytes gives what old versions of the tree may retain, for the size of the
-    ///   newest one
+    /// @param oldVersionBytes maps the size of the newest tree to what its old versions may retain
     /// @param snapshotBatchBytes how much of a received snapshot is sorted and stored at once
     public record Memory(LongUnaryOperator oldVersionBytes, long snapshotBatchBytes) {
         public static final Memory UNLIMITED = new Memory(_ -> Long.MAX_VALUE / 4, 64 << 20);
     }
 
-    /// Returns these settings with other heap limits.
     public StoreOptions withMemory(Memory limits, int logQueueBytes) {
         return new StoreOptions(
                 segmentBytes,
@@ -75,8 +72,8 @@ public record StoreOptions(
                 limits);
     }
 
-    /// How much of the log is kept for learners although the stored state contains it. A full
-    /// segment is kept if at least one of the limits allows it. On a nearly full disk none is kept.
+    /// How much of the log is kept for learners although the checkpoint covers it. A full segment
+    /// is kept if at least one of the limits allows it. On a nearly full disk none is kept.
     ///
     /// @param segments number of full segments
     /// @param bytes total size of the full segments
@@ -103,7 +100,6 @@ public record StoreOptions(
         require(reserveSegments >= 0, "reserveSegments", reserveSegments, "at least 0");
     }
 
-    /// Returns these settings with another retention.
     public StoreOptions withRetention(LogRetention other) {
         return new StoreOptions(
                 segmentBytes,
@@ -117,7 +113,6 @@ public record StoreOptions(
                 memory);
     }
 
-    /// Returns these settings with another value for `trustEmptyLog`.
     public StoreOptions withTrustEmptyLog(boolean emptyLog) {
         return new StoreOptions(
                 segmentBytes,

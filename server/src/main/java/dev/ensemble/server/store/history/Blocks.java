@@ -41,7 +41,7 @@ final class Blocks {
             }
         }
 
-        /// Ends the file, makes it durable and returns its size.
+        /// Writes the final block, makes the file durable and returns its size.
         long finish() throws IOException {
             writeBlock(ByteBuffer.allocate(0));
             file.force();
@@ -117,7 +117,7 @@ final class Blocks {
         }
     }
 
-    /// Covers the offset plus one, so that zeroes never pass for the last block.
+    /// Covers the offset plus one, so that zeroes are never mistaken for the last block.
     private static int checksum(long offset, ByteBuffer content) {
         var crc = new CRC32C();
         crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, offset + 1));

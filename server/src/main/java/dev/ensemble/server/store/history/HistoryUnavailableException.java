@@ -1,6 +1,6 @@
 package dev.ensemble.server.store.history;
 
-/// Thrown when a question cannot be answered from this member's history.
+/// Thrown when a query cannot be answered from this member's history.
 public final class HistoryUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

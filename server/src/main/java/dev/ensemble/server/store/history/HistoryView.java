@@ -70,7 +70,7 @@ public final class HistoryView {
         }
     }
 
-    /// Lets this view run a check between the steps of each read. The check ends the read by
+    /// Makes this view run a check between the steps of each read. The check aborts the read by
     /// throwing.
     public HistoryView stoppedBy(Runnable check) {
         stopCheck = check;
@@ -97,7 +97,7 @@ public final class HistoryView {
         return logStart;
     }
 
-    /// Returns how much heap a question may use: a part of what old versions leave free.
+    /// Returns how much heap a query may use: a part of what old versions leave free.
     public long workingBytes() {
         return Math.clamp(oldVersions.freeBytes() / 8, MIN_WORKING_BYTES, MAX_WORKING_BYTES);
     }
@@ -187,7 +187,8 @@ public final class HistoryView {
         }
     }
 
-    /// Returns the time of a transaction; of the next one if the log does not have it; else null.
+    /// Returns the time of a transaction, or of the next one if it is not in the log; null if there
+    /// is neither.
     public @Nullable Long timeOf(long zxid) throws IOException {
         var found = new ArrayList<Long>();
         read(
@@ -231,7 +232,7 @@ public final class HistoryView {
         return zxid[0];
     }
 
-    /// Lets history begin after an interval that cannot be read.
+    /// Moves the beginning of history past an interval that cannot be read.
     private HistoryUnavailableException lost(Interval interval, String reason) throws IOException {
         if (interval.from() == stored.zxid() || !folders.equals(files.folders())) {
             return HistoryUnavailableException.temporary(reason + "; try again");

@@ -48,7 +48,8 @@ record UndoFile(long from, long to) {
         return String.format("%016x-%016x", from, to) + UndoFiles.SUFFIX;
     }
 
-    /// Encodes entries. Written by hand, because a checkpoint may have an entry for each write.
+    /// Encodes entries without Protobuf objects, because a checkpoint may have an entry for each
+    /// write.
     static final class Writer {
         private final Blocks.Output blocks;
         private final CodedOutputStream out;

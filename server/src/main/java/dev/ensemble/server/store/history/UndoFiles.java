@@ -24,11 +24,12 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/// Writes an undo file for each checkpoint, and decides how many of them and how much log stay.
+/// Writes an undo file for each checkpoint, and decides how many of them and how much log to
+/// retain.
 ///
-/// History is the chain of files that ends at the stored state, so a missing or corrupt file only
-/// shortens it. The files are in the state's directory: they share its lifetime, and stay off a
-/// dedicated log device. A start does not read them.
+/// History is the chain of files that ends at the current checkpoint, so a missing or corrupt file
+/// only shortens it. The files are in the checkpoint directory: they share its lifetime, and stay
+/// off a dedicated log device. Startup does not read them.
 ///
 /// Thread-safe. The log thread takes the lock only to install a snapshot.
 public final class UndoFiles {
@@ -48,7 +49,7 @@ public final class UndoFiles {
 
     private static final int MAX_HOLDS = 64;
 
-    /// The end of each [#hold] on the monotonic clock, by zxid.
+    /// The expiry of each [#hold] on the monotonic clock, by zxid.
     private final NavigableMap<Long, Long> holds = new TreeMap<>();
 
     private final Disk disk;
@@ -63,7 +64,7 @@ public final class UndoFiles {
     private volatile boolean isReleasingLog;
     private volatile long bytes;
 
-    /// @param storedZxid returns the zxid of the stored state
+    /// @param storedZxid returns the zxid of the checkpoint
     public UndoFiles(Disk disk, String stateFolder, String logFolder, LongSupplier storedZxid) {
         this.disk = disk;
         this.stateFolder = stateFolder;
@@ -83,17 +84,17 @@ public final class UndoFiles {
         return limits;
     }
 
-    /// Sets the free space below which the disk counts as full. History leaves twice as much.
+    /// Sets the free space below which the disk counts as full. History leaves twice as much free.
     public void setLowWater(long freeBytes) {
         lowWaterBytes = freeBytes;
     }
 
-    /// Keeps the history since a zxid for a while, beyond the limits of age and size. It still
-    /// gives way to a disk that fills, and does not take more memory on a tmpfs.
+    /// Keeps the history since a zxid for a while, beyond the age and size limits. It is still
+    /// deleted if the disk fills up, and does not use more memory on a tmpfs.
     public synchronized void hold(long zxid, Duration duration) {
         holds.put(zxid, System.nanoTime() + duration.toNanos());
         if (holds.size() > MAX_HOLDS) {
-            holds.pollLastEntry(); // An earlier one covers it.
+            holds.pollLastEntry(); // An earlier hold covers it.
         }
     }
 
@@ -120,7 +121,7 @@ public final class UndoFiles {
         return isReleasingLog || (bytes > 0 && freeBytes < 2 * lowWaterBytes);
     }
 
-    /// Starts anew in the directories of a snapshot, before the old ones are deleted.
+    /// Restarts history in the directories of a snapshot, before the old ones are deleted.
     public synchronized void moveTo(String newStateFolder, String newLogFolder) {
         stateFolder = newStateFolder;
         logFolder = newLogFolder;
@@ -152,7 +153,7 @@ public final class UndoFiles {
 
     /// Reads one of [#paths] from the device.
     ///
-    /// @param pace is told the bytes of each read
+    /// @param pace called with the size of each read in bytes
     /// @throws dev.ensemble.server.store.disk.DamagedException if the file is corrupt
     public void verify(String path, LongConsumer pace) throws IOException {
         disk.evictFromCache(path);
@@ -165,7 +166,7 @@ public final class UndoFiles {
         }
     }
 
-    /// Deletes one of [#paths] that is damaged, which cuts off all earlier ones.
+    /// Deletes one of [#paths] that is corrupt, which makes all earlier ones unusable.
     public void discard(String path, String reason) throws IOException {
         UndoFile file = UndoFile.parse(path.substring(path.lastIndexOf('/') + 1));
         if (file != null) {
@@ -174,15 +175,15 @@ public final class UndoFiles {
         }
     }
 
-    /// Begins the file for a checkpoint. Returns null if history is off.
+    /// Starts the file for a checkpoint. Returns null if history is off.
     ///
-    /// @param checkpointBytes disk space to leave to the checkpoint itself
+    /// @param checkpointBytes disk space to leave for the checkpoint itself
     public @Nullable Recording record(long from, long to, long checkpointBytes) {
         return limits.isOff() ? null : new Recording(new UndoFile(from, to), checkpointBytes);
     }
 
-    /// One undo file while it is written. No failure reaches the checkpoint: history then begins
-    /// after it.
+    /// An undo file that is being written. A failure never fails the checkpoint: history then
+    /// begins after it.
     public final class Recording implements PreviousZnodes {
         private final UndoFile range;
         private final String folder = folders().state();
@@ -212,7 +213,7 @@ public final class UndoFiles {
             }
         }
 
-        /// Gives the file its name. The checkpoint follows, and syncs the directory.
+        /// Renames the file to its final name. The checkpoint follows, and syncs the directory.
         public void finish() {
             try {
                 if (writer != null && file != null) {
@@ -301,7 +302,7 @@ public final class UndoFiles {
         return chain.reversed();
     }
 
-    /// Deletes a file that cannot be used, which cuts off all earlier ones.
+    /// Deletes a file that cannot be used, which makes all earlier ones unusable.
     synchronized void discard(UndoFile file, String reason) throws IOException {
         if (sizes.containsKey(file)) {
             LOG.atWarn()
@@ -311,9 +312,9 @@ public final class UndoFiles {
         }
     }
 
-    /// Deletes the files beyond the limits. The log that they needed is the caller's to delete.
+    /// Deletes the files beyond the limits. The caller deletes the log that they needed.
     ///
-    /// @param freeSegments number of full log segments that stay even without history
+    /// @param freeSegments number of full log segments that are retained even without history
     /// @return whether [#keepLogAfter] has advanced
     public synchronized boolean trim(int freeSegments) throws IOException {
         HistoryLimits wanted = limits;
@@ -345,7 +346,7 @@ public final class UndoFiles {
         var unused = new HashSet<>(sizes.keySet());
         kept.forEach(unused::remove);
         for (UndoFile file : unused) {
-            // A file that begins at the stored state may belong to a running checkpoint.
+            // A file that begins at the current checkpoint may belong to one that is being written.
             if (file.from() < stored || wanted.isOff()) {
                 delete(file);
             }
@@ -371,7 +372,8 @@ public final class UndoFiles {
         return disk.exists(path(file)) && disk.ageMillis(path(file)) < millis;
     }
 
-    /// Returns the size of the segments that only a history from `begin` on keeps.
+    /// Returns the size of the segments that are retained only for a history that starts at
+    /// `begin`.
     private static long logBytes(
             List<LogReader.Extent> log, long begin, long stored, int freeSegments) {
         long sum = 0;

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Disk space that is reserved for the log: files of zeroes in the log folder, each as large as a
-/// segment.
+/// Disk space that is reserved for the log: zero-filled files in the log directory, each as large
+/// as a segment.
 ///
 /// When the disk is full, the log continues in these files, so that clients can still delete data.
-/// Small files also get space from the reserve, and so does the state if the log keeps enough.
-/// Owned by the log thread; used by [StartupRecovery] before that thread starts.
+/// Small files also get space from the reserve, and so does the checkpoint if enough remains for
+/// the log. Owned by the log thread; used by [StartupRecovery] before that thread starts.
 public final class DiskReserve {
     private static final String PREFIX = "reserve.";
 
@@ -67,7 +67,7 @@ public final class DiskReserve {
     }
 
     /// Turns a file of the reserve into the file `name`, if space is low. The caller must sync the
-    /// folder.
+    /// directory.
     ///
     /// @return whether this was done
     boolean take(String folder, String name, long bytes) throws IOException {

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// The file `end` of a log, which says how far the log was durable. Without it, a lost or corrupt
-/// end of the log would look like a write that was never acknowledged.
+/// The file `end` of a log, which records how far the log was durable. Without it, a lost or
+/// corrupt end of the log would look like a write that was never acknowledged.
 ///
 /// It is written after each sync of the log, but not synced with it, which would double the cost of
 /// a write. So it is exact after the process was killed, and a lower bound after a power loss. It
@@ -80,9 +80,10 @@ public final class EndMarker implements Closeable {
         }
     }
 
-    /// Replaces a damaged file. Returns why that must wait, if the old file is still in use.
+    /// Replaces a corrupt file. If that must be postponed, returns the cause, and the old file
+    /// stays in use.
     ///
-    /// @throws IOException if it is unknown which file has the name
+    /// @throws IOException if it is unknown whether the file was replaced
     Optional<IOException> rewrite(Disk disk, String folder, long zxid) throws IOException {
         String name = folder + "/" + NAME;
         try (var fresh = new EndMarker(disk.create(name + TEMPORARY))) {

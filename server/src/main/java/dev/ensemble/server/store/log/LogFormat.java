@@ -9,8 +9,8 @@ import java.util.zip.CRC32C;
 /// Format of a log segment: a header, then one batch for each fsync, each starting at a multiple of
 /// eight bytes. The rest of the file is filled with zeroes.
 ///
-/// Every checksum covers the segment's random id and the batch's own offset. So old bytes of
-/// another file, or from another place in the file, are never taken for a valid batch.
+/// Every checksum covers the segment's random id and the batch's own offset. So stale bytes from
+/// another file, or from another offset in this one, are never mistaken for a valid batch.
 public final class LogFormat {
     public static final int SEGMENT_HEADER_BYTES = 64;
     public static final int BATCH_HEADER_BYTES = 64;
@@ -37,7 +37,7 @@ public final class LogFormat {
             to.putInt(checksum(to, start, SEGMENT_HEADER_BYTES - 4));
         }
 
-        /// Returns the header at the start of `from`, or null if it is not valid.
+        /// Returns the header at the start of `from`, or null if it is invalid.
         static @Nullable SegmentHeader parse(ByteBuffer from) {
             if (from.limit() < SEGMENT_HEADER_BYTES
                     || from.getInt(0) != SEGMENT_MAGIC
@@ -77,7 +77,7 @@ public final class LogFormat {
             to.putInt(checksum(to, start, BATCH_HEADER_BYTES - 4));
         }
 
-        /// Returns the header at index `at` of the buffer, or null if it is not valid.
+        /// Returns the header at index `at` of the buffer, or null if it is invalid.
         ///
         /// @param offset of index `at` in the segment
         static @Nullable BatchHeader parse(ByteBuffer from, int at, long offset) {
@@ -118,8 +118,8 @@ public final class LogFormat {
         to.putLong(zxid).putInt(payload.length).put(payload);
     }
 
-    /// Calls `each` with every entry of a batch. {@return whether there are exactly `count` entries
-    /// that fill the body}
+    /// Calls `each` with every entry of a batch. Returns whether exactly `count` entries fill the
+    /// body.
     static boolean entries(ByteBuffer body, int count, ObjLongConsumer<byte[]> each) {
         for (int i = 0; i < count; i++) {
             if (body.remaining() < ENTRY_HEADER_BYTES) {

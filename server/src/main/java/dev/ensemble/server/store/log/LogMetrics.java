@@ -49,7 +49,7 @@ public final class LogMetrics {
         return slowSyncs.get();
     }
 
-    /// Returns the recent syncs that took long.
+    /// Returns the recent syncs that stalled.
     public Stalls stalls() {
         return stalls;
     }

@@ -20,10 +20,10 @@ import java.util.function.UnaryOperator;
 /// Reads older parts of the log, for history and for learners when the leader no longer has them in
 /// memory. Works while the log thread appends and deletes.
 ///
-/// Data that cannot be read is reported as missing and never as damaged, since the end of the log
-/// may just be being written. For use by one thread.
+/// Unreadable data is reported as missing and never as corrupt, since a write to the end of the log
+/// may be in progress. For use by one thread.
 public final class LogReader implements Closeable {
-    /// A search reads this much of a segment from batch to batch.
+    /// Below this size, a search reads batch by batch instead of bisecting.
     private static final int MIN_BISECTED_BYTES = 1024;
 
     /// A segment on disk.
@@ -187,7 +187,7 @@ public final class LogReader implements Closeable {
         return true;
     }
 
-    /// Reads the next batch, or moves on to the next segment. {@return whether there was one}
+    /// Reads the next batch, or moves on to the next segment. Returns whether there was one.
     private boolean readBatch(long after, List<LogEntry> entries, long[] size) throws IOException {
         Disk.File from = Objects.requireNonNull(file);
         BatchHeader header =

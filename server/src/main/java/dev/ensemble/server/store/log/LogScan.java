@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads a log at start: how far it continues from the checkpoint without a gap, and how far it
+/// Reads a log at startup: how far it continues from the checkpoint without a gap, and how far it
 /// once reached. Changes nothing.
 ///
 /// Example with the batches 1 to 4 and a checkpoint that contains batch 1:
@@ -33,7 +33,7 @@ public final class LogScan {
         /// @param payload encoded transaction
         void entry(long zxid, byte[] payload) throws IOException;
 
-        /// Called for each intact batch, also one that follows a gap.
+        /// Called for each intact batch, including one that follows a gap.
         default void batch(String segment, BatchHeader header) throws IOException {}
 
         /// Called for each entry of an intact batch that [#entry] does not get.
@@ -280,8 +280,8 @@ public final class LogScan {
         return defects;
     }
 
-    /// Like [#defects], for a log that is not in use. One without a base is what a start has
-    /// removed from another log, so nothing is expected before its first intact batch.
+    /// Like [#defects], for a log that is not in use. A log without a base was split off another
+    /// one at startup, so nothing is expected before its first intact batch.
     public List<String> defectsOfUnusedLog() {
         return defects.subList(leadingDefects, defects.size());
     }

@@ -34,8 +34,8 @@ public final class LogSearch {
             throws IOException {
         List<String> names = SegmentFile.names(disk, folder);
         String next = Segment.name(after + 1);
-        // The entry is in the last segment that begins at or before it, or a later epoch begins the
-        // segment after that.
+        // The entry is in the last segment that begins at or before it, or it is the first of the
+        // next segment if it has a later epoch.
         int begun = (int) names.stream().filter(name -> name.compareTo(next) <= 0).count();
         for (String name :
                 names.subList(Math.max(0, begun - 1), Math.min(names.size(), begun + 1))) {

@@ -14,7 +14,8 @@ import java.util.zip.CRC32C;
 /// Verifies a segment of an open log up to its last durable entry. Changes nothing, and ignores
 /// what is appended meanwhile.
 ///
-/// Unlike a start, it knows where the segment must end. So damage to the last batch is found too.
+/// Unlike the startup scan, it knows where the segment must end, so it also detects a corrupt last
+/// batch.
 public final class SegmentCheck {
     private static final int WINDOW_BYTES = 128 << 10;
 
@@ -34,7 +35,7 @@ public final class SegmentCheck {
         this.pace = pace;
     }
 
-    /// @param pace is told the bytes of each read
+    /// @param pace called with the size of each read in bytes
     /// @throws DamagedException if the segment is corrupt
     public static void verify(Disk disk, String folder, Expected segment, LongConsumer pace)
             throws IOException {

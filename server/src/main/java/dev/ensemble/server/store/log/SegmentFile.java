@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Reads the intact batches of one segment, whatever is corrupt around them. A batch header names
-/// its segment and its own offset, so it can be found from any position.
+/// Reads the intact batches of one segment, skipping any corruption around them. A batch header
+/// names its segment and its own offset, so it can be found from any position.
 final class SegmentFile implements Closeable {
     /// An encoded transaction.
     record Entry(long zxid, byte[] payload) {}

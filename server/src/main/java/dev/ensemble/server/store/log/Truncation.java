@@ -14,9 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// Removal of entries from the end of the log. A record of the whole operation is stored first, so
-/// that an operation that a crash interrupts is repeated at the next start.
+/// that the next start can redo it after a crash.
 ///
-/// If only some entries of a batch are removed, the batch must be written again without them. The
+/// If only some entries of a batch are removed, the batch must be rewritten without them. The
 /// remaining entries were acknowledged long ago, so the record contains them too.
 ///
 /// @param segment name of the last segment that remains; empty if none does
@@ -131,7 +131,7 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
                 stored.perform(disk, folder);
             }
             disk.delete(folder + "/" + FILE);
-            // Before anything is appended: repeating the truncation later would remove new entries.
+            // Must precede any append: redoing the truncation later would remove new entries.
             disk.syncFolder(folder);
         }
     }

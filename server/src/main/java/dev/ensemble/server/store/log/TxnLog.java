@@ -76,7 +76,7 @@ public final class TxnLog implements Closeable {
         this.marker = EndMarker.open(disk, folder);
     }
 
-    /// Creates an empty log in a new folder.
+    /// Creates an empty log in a new directory.
     ///
     /// @param base zxid before the first entry
     /// @param randomIds source of random ids for segments
@@ -172,13 +172,13 @@ public final class TxnLog implements Closeable {
         disk.syncFolder(keepIn);
     }
 
-    /// @param mayBeIntact whether the remainder may have intact batches. Otherwise it is a good
-    ///   copy of nothing, and a full disk need not keep the member from starting
+    /// @param mayBeIntact whether the remainder may have intact batches. Otherwise it has nothing
+    ///     to recover, and is skipped on a full disk so that the member can start
     private void copyRemainder(Segment segment, String keepIn, boolean mayBeIntact)
             throws IOException {
         try (SegmentFile from = SegmentFile.open(disk, folder, segment.name)) {
             long to = from.endOfData(segment.end);
-            long needed = from.size() + options.growBytes(); // Not every file system has holes.
+            long needed = from.size() + options.growBytes(); // The copy may not be sparse.
             if (to == segment.end || (!mayBeIntact && disk.freeBytes(folder) < needed)) {
                 return;
             }
@@ -246,7 +246,6 @@ public final class TxnLog implements Closeable {
         return committed;
     }
 
-    /// Returns the number of segments.
     public int segmentCount() {
         return segments.size();
     }
@@ -269,14 +268,15 @@ public final class TxnLog implements Closeable {
         return marker.rewrite(disk, folder, end);
     }
 
-    /// Lets the next batch begin a new segment.
+    /// Makes the next batch start a new segment.
     public void roll() throws IOException {
         closeActive();
     }
 
-    /// Deletes the segments that end at or before `zxid`, even the last one, whatever retains them.
+    /// Deletes the segments that end at or before `zxid`, even the last one, regardless of
+    /// retention.
     ///
-    /// @param zxid not above the stored state, which was verified
+    /// @param zxid not above the checkpoint, which was verified
     public void discardUpTo(long zxid) throws IOException {
         beginOperation();
         if (end <= zxid) {
@@ -317,7 +317,7 @@ public final class TxnLog implements Closeable {
                 || segment.end + bytes > options.segmentBytes()
                 || (segment.end + bytes > allocatedBytes && reserve.isNeeded(folder, bytes))) {
             startSegment(entries, length, newCommitted);
-            marker.store(last, false); // Shows a missing last segment, also after a power loss.
+            marker.store(last, false); // Reveals a lost last segment, even after a power loss.
         } else {
             putBatch(
                     new BatchHeader(
@@ -420,7 +420,7 @@ public final class TxnLog implements Closeable {
         }
         file.force();
         if (buffer.capacity() > 2 * Math.max(BUFFER_BYTES, options.batchBytes())) {
-            buffer = ByteBuffer.allocateDirect(BUFFER_BYTES); // Was unusually large.
+            buffer = ByteBuffer.allocateDirect(BUFFER_BYTES); // Drops an oversized buffer.
         }
         buffer.clear();
         metrics.recordSync(bytes, System.nanoTime() - began);
@@ -428,9 +428,8 @@ public final class TxnLog implements Closeable {
 
     /// Removes all entries after `zxid` and overwrites them with zeroes. Durable when this returns.
     ///
-    /// @param checkpointZxid zxid of the stored state
     /// @throws IllegalStateException if committed entries would be removed, or `zxid` is before the
-    ///   log
+    ///     log
     public void truncate(long zxid, long checkpointZxid) throws IOException {
         if (zxid >= end) {
             return;
@@ -472,12 +471,12 @@ public final class TxnLog implements Closeable {
         reserve.fill(folder);
     }
 
-    /// Makes sure that small files of this size can be written, in any folder.
+    /// Makes sure that small files of this size can be written, in any directory.
     public void freeSpace(long bytes) throws IOException {
         reserve.freeSpace(folder, bytes);
     }
 
-    /// Frees space of the reserve for the state, since a stored state allows parts of the log to be
+    /// Frees reserved space for the checkpoint, since a checkpoint allows parts of the log to be
     /// deleted. Does nothing unless the log keeps enough space for one segment.
     public void freeSpaceForState(long bytes) throws IOException {
         long own = segments.isEmpty() ? 0 : allocatedBytes - segments.getLast().end;
@@ -493,8 +492,7 @@ public final class TxnLog implements Closeable {
 
     /// Deletes full segments that are no longer needed.
     ///
-    /// @param stored zxid of the stored state, as read back from disk. Later entries are always
-    ///   kept
+    /// @param stored zxid of the checkpoint, as read back from disk. Later entries are always kept
     public void deleteUpTo(long stored, StoreOptions.LogRetention tail) throws IOException {
         beginOperation();
         while (isFirstSegmentDeletable(stored, tail)) {

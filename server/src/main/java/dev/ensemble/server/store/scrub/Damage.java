@@ -12,8 +12,8 @@ import java.nio.file.NoSuchFileException;
 ///
 /// @param file its name in the data directory
 public record Damage(String file, String problem, Repair repair) {
-    /// Replaces damaged data, and deletes nothing before the replacement is verified (safety rule
-    /// 22). Does nothing if the damaged file is no longer in use.
+    /// Replaces corrupt or missing data, and deletes nothing before the replacement is verified
+    /// (safety rule 22). Does nothing if the file is no longer in use.
     public interface Repair {
         /// @throws dev.ensemble.server.store.disk.StoreException if it is unknown what is on disk
         ///   now, so that the process must stop
@@ -21,15 +21,15 @@ public record Damage(String file, String problem, Repair repair) {
         void run() throws IOException;
     }
 
-    /// Reads a file, and throws if it is damaged.
+    /// Reads a file, and throws if it is corrupt or unreadable.
     public interface Reading {
         void run() throws IOException;
     }
 
-    /// Returns why a reading fails twice in a row, or null if it succeeds.
+    /// Returns the reason if a read fails twice in a row, or null if it succeeds.
     ///
-    /// @throws IOException if the directory cannot be listed either. The process may be out of file
-    ///   descriptors then, which says nothing about the file
+    /// @throws IOException if the directory cannot be listed either. The process may then be out of
+    ///     file descriptors, and the file itself intact
     public static @Nullable String problem(Disk disk, Reading reading) throws IOException {
         String problem = null;
         for (int attempt = 0; attempt < 2; attempt++) {

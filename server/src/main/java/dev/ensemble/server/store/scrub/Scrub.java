@@ -28,8 +28,8 @@ public final class Scrub {
         this.parts = parts;
     }
 
-    /// Runs one pass. Each part is repaired before the next one is read, since the repair of the
-    /// log needs an intact checkpoint, and that of the checkpoint an intact `CURRENT`.
+    /// Runs one pass. Each part is repaired before the next one is read, since repairing the log
+    /// needs an intact checkpoint, and repairing the checkpoint needs an intact `CURRENT`.
     ///
     /// @param pace see [StoredPart#verify]
     /// @throws StoreException if the process must stop
@@ -57,7 +57,7 @@ public final class Scrub {
         }
     }
 
-    /// Retries the repairs that had to wait.
+    /// Retries the postponed repairs.
     ///
     /// @throws StoreException if the process must stop
     public void retryRepairs() throws StoreException {
@@ -69,7 +69,7 @@ public final class Scrub {
         }
     }
 
-    /// @param logged the reason for waiting that is already in the log
+    /// @param logged the reason for postponing that was already logged
     private static Entry repair(Damage damage, String logged) throws StoreException {
         String waitsFor = null;
         try {

@@ -29,7 +29,7 @@ public final class SmallFiles implements Disk, StoredPart {
     private final Map<String, String> copies;
     private final Map<String, byte[]> contents = new ConcurrentSkipListMap<>();
 
-    /// @param copies for a file, the name of a copy that `disk` itself may update with it
+    /// @param copies maps a file to a copy that `disk` itself may update along with it
     public SmallFiles(Disk disk, Map<String, String> copies) {
         this.disk = disk;
         this.copies = copies;
@@ -86,7 +86,7 @@ public final class SmallFiles implements Disk, StoredPart {
 
     @Override
     public void delete(String name) throws IOException {
-        // Deleting a large file takes long, so the lock is not held for that.
+        // Deleting a large file is slow, so the lock is not held for that.
         if (contents.keySet().stream().anyMatch(each -> isIn(each, name))) {
             forget(name);
         }

@@ -6,10 +6,11 @@ import java.util.function.LongConsumer;
 
 /// Files of one kind that can be verified while the member uses them.
 public interface StoredPart {
-    /// Reads the files from the device and returns what is damaged. A file that was changed or
-    /// deleted on purpose meanwhile is not damaged.
+    /// Reads the files from the device and returns the damage found. A file that was deliberately
+    /// changed or deleted meanwhile does not count.
     ///
-    /// @param pace is told the bytes of each read. It may wait, or throw to cancel the pass
+    /// @param pace called with the size of each read in bytes. It may wait, or throw to cancel the
+    ///     pass
     /// @throws IOException if the files could not be verified
     List<Damage> verify(LongConsumer pace) throws IOException;
 }

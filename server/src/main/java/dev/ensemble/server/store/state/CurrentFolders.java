@@ -8,12 +8,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The file `CURRENT`: it names the folders of state and log that are in use. A snapshot is
-/// installed by replacing this file, so state and log always change together. Other folders of
-/// state and log are deleted at the next start.
+/// The file `CURRENT`, which names the checkpoint and log directories in use. A snapshot is
+/// installed by replacing this file, so checkpoint and log always change together. Other checkpoint
+/// and log directories are deleted at the next start.
 ///
-/// @param state number of the state folder
-/// @param log number of the log folder
+/// @param state number of the checkpoint directory
+/// @param log number of the log directory
 public record CurrentFolders(long state, long log) {
     public static final KeyValueFile FILE = new KeyValueFile("CURRENT");
 
@@ -32,7 +32,7 @@ public record CurrentFolders(long state, long log) {
         return new CurrentFolders(FILE.number(values, "state", 10), FILE.number(values, "log", 10));
     }
 
-    /// Returns the numbers of all state directories, ascending.
+    /// Returns the numbers of all checkpoint directories, ascending.
     public static List<Long> stateNumbers(Disk disk) throws IOException {
         return numbers(disk, STATE);
     }
@@ -42,7 +42,7 @@ public record CurrentFolders(long state, long log) {
         return numbers(disk, LOG);
     }
 
-    /// Returns a number above that of every state directory.
+    /// Returns a number above that of every checkpoint directory.
     public static long nextStateNumber(Disk disk) throws IOException {
         List<Long> numbers = stateNumbers(disk);
         return numbers.isEmpty() ? 1 : numbers.getLast() + 1;
@@ -64,7 +64,6 @@ public record CurrentFolders(long state, long log) {
         return STATE + number;
     }
 
-    /// Returns the number of a state directory.
     static long stateNumber(String name) {
         return Long.parseLong(name.substring(STATE.length()));
     }
@@ -73,17 +72,17 @@ public record CurrentFolders(long state, long log) {
         return LOG + log;
     }
 
-    /// Returns whether this is the name of a state or log folder, in use or not.
+    /// Returns whether this is the name of a checkpoint or log directory, in use or not.
     public static boolean isData(String name) {
         return name.matches("(state|log)\\.[0-9]{1,18}");
     }
 
-    /// Returns whether this is the name of a log folder, in use or not.
+    /// Returns whether this is the name of a log directory, in use or not.
     public static boolean isLog(String name) {
         return isData(name) && name.startsWith(LOG);
     }
 
-    /// Returns the state and log directories that are not in use.
+    /// Returns the checkpoint and log directories that are not in use.
     public List<String> others(Disk disk) throws IOException {
         return disk.list(Disk.ROOT).stream()
                 .filter(name ->

@@ -53,7 +53,8 @@ final class ManifestPointer {
         Files.delete(view);
     }
 
-    /// Returns the manifest that the pointer should name; null if it does, or in a new directory.
+    /// Returns the manifest that the pointer should name; null if it already does, or in a new
+    /// directory.
     private static @Nullable String lostManifest(Path folder) throws IOException {
         List<String> names = names(folder);
         List<String> manifests =
@@ -76,7 +77,7 @@ final class ManifestPointer {
     }
 
     private static void write(Path folder, String manifest) throws IOException {
-        // An interrupted write is repeated at the next start.
+        // An interrupted write is redone at the next start.
         Files.writeString(
                 folder.resolve(NAME),
                 manifest + "\n",

@@ -28,11 +28,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Stores a state folder in RocksDB. All changes of a flush go into one sorted file, which RocksDB
+/// Stores a checkpoint in RocksDB. All changes of a flush go into one sorted file, which RocksDB
 /// ingests as a whole. This is atomic and durable without a write-ahead log.
 ///
 /// Buffers and caches are small: clients read from the tree in memory, and RocksDB is read only at
-/// a start and by scrubbing.
+/// startup and by scrubbing.
 public final class RocksEngine implements StateEngine {
     /// The file that RocksDB locks.
     static final String LOCK = "LOCK";
@@ -42,8 +42,8 @@ public final class RocksEngine implements StateEngine {
     private static final long WRITE_BUFFER_BYTES = 64 << 10;
     private static final int OPEN_FILES = 64;
 
-    /// RocksDB writes files to disk in parts of this size. A sync of the log would wait for all
-    /// that is written at the end.
+    /// RocksDB writes files to disk in chunks of this size. If it wrote them all at once at the
+    /// end, a sync of the log would have to wait for that.
     private static final long WRITE_BYTES = 1 << 20;
 
     /// RocksDB cannot work with less free space than this.
@@ -74,8 +74,9 @@ public final class RocksEngine implements StateEngine {
         }
     }
 
-    /// Loads RocksDB's library, once for each process. RocksDB does not say why the library in
-    /// `java.library.path` cannot be loaded; the system does, such as that it has no libstdc++.
+    /// Loads RocksDB's library, once per process. RocksDB does not report why the library in
+    /// `java.library.path` cannot be loaded, but the system loader does (for example, a missing
+    /// libstdc++).
     @SuppressWarnings("restricted")
     private static void loadLibrary() throws StoreException {
         try {
@@ -98,7 +99,7 @@ public final class RocksEngine implements StateEngine {
         return new RocksEngine(folder, false);
     }
 
-    /// Returns an opener for the state folders of a data folder.
+    /// Returns an opener for the checkpoint directories of a data directory.
     public static StateEngine.Opener opener(FolderDisk disk) {
         return new StateEngine.Opener() {
             @Override
@@ -113,7 +114,7 @@ public final class RocksEngine implements StateEngine {
         };
     }
 
-    /// Returns an opener that changes nothing, and also reads a state that has lost its
+    /// Returns an opener that changes nothing, and also reads a checkpoint that has lost its
     /// [ManifestPointer].
     public static StateEngine.Opener salvageOpener(FolderDisk disk) {
         return folder -> {
@@ -132,7 +133,7 @@ public final class RocksEngine implements StateEngine {
         };
     }
 
-    /// Opens a state folder read-only, also while a member is using it.
+    /// Opens a checkpoint directory read-only, even while a member is using it.
     public static RocksEngine openReadOnly(Path folder) throws IOException {
         return new RocksEngine(folder, true);
     }
@@ -170,7 +171,7 @@ public final class RocksEngine implements StateEngine {
         } catch (RocksDBException e) {
             throw failure("store", e);
         } finally {
-            Files.deleteIfExists(file); // Also if incomplete, to free its space.
+            Files.deleteIfExists(file); // Even if incomplete, to free its space.
         }
     }
 

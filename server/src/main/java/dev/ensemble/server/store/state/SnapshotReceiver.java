@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.LongSupplier;
 
-/// Receives a snapshot from the leader: stores it in a new state directory beside the one in use,
-/// and builds its tree as long as the heap has room for both trees. Otherwise the tree is loaded
-/// from disk after the installation, when the old one is gone ([StateStore#loadInstalled]).
+/// Receives a snapshot from the leader: stores it in a new checkpoint directory beside the one in
+/// use, and builds its tree as long as the heap has room for both trees. Otherwise the tree is
+/// loaded from disk after the installation, once the old one is released
+/// ([StateStore#loadInstalled]).
 ///
 /// Used by one thread at a time; [#abandon] may be called by any thread.
 public final class SnapshotReceiver {
@@ -37,7 +38,7 @@ public final class SnapshotReceiver {
     private final StateEngine engine;
     private final Limits limits;
 
-    /// Null once the tree has outgrown the room, or is complete.
+    /// Null once the tree has outgrown its heap limit, or is complete.
     private Tree.@Nullable Loader loader;
 
     private List<StateEngine.Change> chunk = new ArrayList<>();
@@ -120,7 +121,7 @@ public final class SnapshotReceiver {
         chunkBytes = 0;
     }
 
-    /// Ends the snapshot, and returns its tree; null if the heap had no room for it.
+    /// Completes the snapshot, and returns its tree; null if the heap had no room for it.
     ///
     /// Everything is on disk when this returns, ready to be installed.
     ///

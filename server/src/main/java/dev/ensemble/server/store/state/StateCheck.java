@@ -7,8 +7,8 @@ import dev.ensemble.server.store.history.UndoFiles;
 
 import java.io.IOException;
 
-/// Opens a state directory a second time, as a start would: from the device, without the caches and
-/// open files of the engine that is in use.
+/// Opens a checkpoint directory a second time, as startup would: from the device, without the
+/// caches and open files of the engine that is in use.
 final class StateCheck {
     private StateCheck() {}
 
@@ -23,7 +23,7 @@ final class StateCheck {
 
     /// Opens a directory read-only. Reading all its keys then verifies the checksums of its tables.
     ///
-    /// @param zxid what it must contain at least. A manifest that lost its end is otherwise valid
+    /// @param zxid the minimum that it must contain. A truncated manifest is otherwise valid
     static StateEngine open(Disk disk, StateEngine.Opener opener, String folder, long zxid)
             throws IOException {
         if (!disk.exists(folder)) {

@@ -6,34 +6,33 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/// A sorted key-value store on disk, for one state folder. An interface, so that tests can use a
-/// small one on a disk that crashes; [RocksEngine] is the real one.
+/// A sorted key-value store on disk, for one checkpoint directory. An interface, so that tests can
+/// use a small one on a disk that crashes; [RocksEngine] is the real one.
 public interface StateEngine extends Closeable {
     /// A key with its new value, or null to remove the key.
     interface Change {
         byte[] key();
 
-        /// Returns the value, encoded anew by each call.
+        /// Returns the value, which each call encodes again.
         byte @Nullable [] value();
     }
 
     record EncodedChange(byte[] key, byte @Nullable [] value) implements Change {}
 
-    /// Opens the state folders of a data folder.
+    /// Opens the checkpoint directories of a data directory.
     interface Opener {
-        /// Opens a state folder, and creates it if needed.
+        /// Opens a checkpoint directory, and creates it if needed.
         ///
-        /// @throws DamagedException if the data is damaged
+        /// @throws DamagedException if the data is corrupt
         /// @throws NoSpaceException if opening needs space and the disk is full
         StateEngine open(String folder) throws IOException;
 
-        /// Opens an existing state folder read-only, which needs no space.
+        /// Opens an existing checkpoint directory read-only, which needs no space.
         default StateEngine openReadOnly(String folder) throws IOException {
             return open(folder);
         }
     }
 
-    /// Receives keys and values.
     interface Visitor {
         void accept(byte[] key, byte[] value) throws IOException;
     }
@@ -42,7 +41,7 @@ public interface StateEngine extends Closeable {
     ///
     /// @param sorted changes in the order of their keys (as unsigned bytes), each key once
     /// @throws NoSpaceException if the disk is full. The changes may still have been stored; only
-    ///   opening the folder again shows it
+    ///     reopening the directory reveals that
     void ingest(List<Change> sorted) throws IOException;
 
     byte @Nullable [] get(byte[] key) throws IOException;
@@ -50,8 +49,8 @@ public interface StateEngine extends Closeable {
     /// Calls `visitor` with every key and value, in the order of keys.
     void forEach(Visitor visitor) throws IOException;
 
-    /// Keeps the files that the engine no longer needs, so that another one can read the directory.
-    /// Each call with true needs one with false.
+    /// Keeps the files that the engine no longer needs, so that another engine can read the
+    /// directory. Each call with true must be paired with one with false.
     default void keepFiles(boolean keep) throws IOException {}
 
     @Override

@@ -29,8 +29,8 @@ import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
-/// The stored state: the tree at some committed zxid, in the folder `state.N` that `CURRENT` names.
-/// The log contains everything after it.
+/// The checkpoint: the tree at some committed zxid, in the directory `state.N` that `CURRENT`
+/// names. The log contains everything after it.
 ///
 /// A flush writes the difference between the last stored version and a newer one. Any thread may
 /// flush, another one may receive a snapshot, and the log thread installs it. They share one lock,
@@ -41,11 +41,10 @@ public final class StateStore implements Closeable {
     /// Space that a znode takes in a table besides its path and data, before compression.
     private static final int ZNODE_BYTES = 100;
 
-    /// Keeps the arrays in which a start sorts the children of one znode below 4 % of the heap.
+    /// Keeps the arrays in which startup sorts the children of one znode below 4% of the heap.
     private static final int MAX_SORTED_CHILDREN =
             Integer.highestOneBit(Math.clamp(Runtime.getRuntime().maxMemory() / 512, 1, 1 << 30));
 
-    /// Damage of a state directory.
     public record Corruption(String folder, String problem) {}
 
     /// What a repair needs from the rest of the data directory.
@@ -56,7 +55,7 @@ public final class StateStore implements Closeable {
         /// Returns how much disk space a repair must leave free.
         long marginBytes();
 
-        /// Makes `CURRENT` name another state directory that has the same checkpoint. Never called
+        /// Points `CURRENT` to another directory that holds the same checkpoint. Never called
         /// between [#takeForInstall] and [#install].
         ///
         /// @throws StoreException if it is unknown which one `CURRENT` names
@@ -131,7 +130,7 @@ public final class StateStore implements Closeable {
         storedZxid = tree.zxid();
     }
 
-    /// Creates an empty state folder. Durable when this returns.
+    /// Creates an empty checkpoint directory. Durable when this returns.
     public static void create(Disk disk, StateEngine.Opener opener, String folder)
             throws IOException {
         disk.delete(folder);
@@ -141,15 +140,15 @@ public final class StateStore implements Closeable {
         disk.syncFolder(Disk.ROOT);
     }
 
-    /// Opens a state folder and loads its tree.
+    /// Opens a checkpoint directory and loads its tree.
     ///
-    /// @throws DamagedException if the folder is missing or damaged
+    /// @throws DamagedException if the directory is missing or corrupt
     public static StateStore open(Disk disk, StateEngine.Opener opener, String folder, HashKey key)
             throws IOException {
         return open(disk, opener, folder, key, null);
     }
 
-    /// Opens a state folder.
+    /// Opens a checkpoint directory.
     ///
     /// @param known the tree that this process has stored there last; null to load it
     public static StateStore open(
@@ -183,7 +182,7 @@ public final class StateStore implements Closeable {
         }
     }
 
-    /// Loads the tree of a state directory without opening it for writing.
+    /// Loads the tree of a checkpoint directory without opening it for writing.
     ///
     /// @throws DamagedException if the directory is missing or corrupt
     public static Tree read(Disk disk, StateEngine.Opener opener, String folder, HashKey key)
@@ -194,8 +193,8 @@ public final class StateStore implements Closeable {
         }
     }
 
-    /// Does the same for a command, which fails cleanly if its heap is too small. A member never
-    /// rejects its data for their size.
+    /// Loads the tree for a command, which fails cleanly if its heap is too small. A member never
+    /// rejects its own data because of its size.
     public static Tree read(
             Disk disk, StateEngine.Opener opener, String folder, HashKey key, HeapCheck heap)
             throws IOException {
@@ -228,7 +227,7 @@ public final class StateStore implements Closeable {
         return load(engine, folder, key, _ -> true);
     }
 
-    /// Reads and decodes the state on this thread, and builds the tree on another one.
+    /// Reads and decodes the checkpoint on this thread, and builds the tree on another one.
     private static Tree load(
             StateEngine engine, String folder, HashKey hashKey, Predicate<StateChange> isLoaded)
             throws IOException {
@@ -252,7 +251,6 @@ public final class StateStore implements Closeable {
         }
     }
 
-    /// Returns the stored version of the tree.
     public Tree storedTree() {
         return Objects.requireNonNull(stored, "the installed snapshot is not loaded yet");
     }
@@ -275,7 +273,6 @@ public final class StateStore implements Closeable {
                 : last.retainedBytesAtMost(next) + next.retainedBytesAtMost(newest);
     }
 
-    /// Returns the zxid of the stored state.
     public long storedZxid() {
         return storedZxid;
     }
@@ -283,17 +280,18 @@ public final class StateStore implements Closeable {
     /// Stores a version of the tree. Does nothing if it is not newer than the stored one.
     ///
     /// @param newer a committed version whose transactions are in the log on this disk
-    /// @return the zxid of the state, read back from disk
-    /// @throws NoSpaceException if the disk is full; the flush can be repeated later
+    /// @return the zxid of the checkpoint, read back from disk
+    /// @throws NoSpaceException if the disk is full; the flush can be retried later
     /// @throws RepairPostponedException if the directory is corrupt and cannot be replaced yet; the
-    ///   flush can be repeated later
+    ///     flush can be retried later
     public long flush(Tree newer) throws IOException {
         return flush(newer, _ -> null);
     }
 
-    /// Stores a version of the tree, and before that what it replaces.
+    /// Writes an undo file with the znodes that a version of the tree replaces, then stores that
+    /// version.
     ///
-    /// @param undo begins the undo file from the given zxid on, or returns null
+    /// @param undo starts the undo file at the given zxid, or returns null
     public synchronized long flush(Tree newer, LongFunction<UndoFiles.@Nullable Recording> undo)
             throws IOException {
         checkOpen();
@@ -351,8 +349,8 @@ public final class StateStore implements Closeable {
                 open.ingest(changes(storedTree(), newer, undo.apply(storedZxid)));
                 setStored(newer);
             } catch (NoSpaceException e) {
-                // RocksDB may refuse every operation after it ran out of space. Whether the changes
-                // were stored is only known after the folder was opened again.
+                // RocksDB may reject every operation after it ran out of space. Whether the changes
+                // were stored is only known after the directory is reopened.
                 unconfirmed = newer;
                 engine = null;
                 open.close();
@@ -378,20 +376,20 @@ public final class StateStore implements Closeable {
         repairs = how;
     }
 
-    /// Reads the whole directory from the device, as a start would. Flushes continue meanwhile.
+    /// Reads the whole directory from the device, as startup would. Flushes continue meanwhile.
     ///
-    /// @param pace is told the bytes of each key and value
+    /// @param pace called with the size of each key and value in bytes
     /// @return null if it is intact
     public @Nullable Corruption verify(LongConsumer pace) throws IOException {
-        // A failure counts if it happens twice with the same engine. One that was closed meanwhile
-        // has not kept its files.
+        // A failure counts if it happens twice with the same engine. An engine that was closed
+        // meanwhile may have deleted its obsolete files.
         for (Reading failed = null; corruption == null; ) {
             Reading reading = new Reading();
             try {
                 reading.run(pace);
                 return null;
             } catch (IOException e) {
-                // Fails if the process is out of descriptors, which says nothing about the state.
+                // Throws if the process is out of file descriptors, which is not corruption.
                 var _ = disk.list(Disk.ROOT);
                 synchronized (this) {
                     if (failed != null && failed.isCurrent()) {
@@ -407,7 +405,7 @@ public final class StateStore implements Closeable {
         }
     }
 
-    /// One reading of the directory by a second engine.
+    /// One read of the whole directory by a second engine.
     private final class Reading {
         private @Nullable StateEngine keeping;
         private String read = "";
@@ -533,7 +531,7 @@ public final class StateStore implements Closeable {
         }
     }
 
-    /// Refuses a flush before the disk is completely full, so that the log can still be written.
+    /// Rejects a flush before the disk is completely full, so that the log can still be written.
     ///
     /// @throws NoSpaceException if less space is free
     public void requireSpace(long bytes) throws IOException {
@@ -617,8 +615,8 @@ public final class StateStore implements Closeable {
                 : Zxid.NONE;
     }
 
-    /// Begins to receive a snapshot in a new state folder. Deletes an earlier snapshot that was not
-    /// installed.
+    /// Starts receiving a snapshot in a new checkpoint directory. Deletes an earlier snapshot that
+    /// was not installed.
     public synchronized SnapshotReceiver receive(long zxid, SnapshotReceiver.Limits limits)
             throws IOException {
         checkOpen();
@@ -629,7 +627,7 @@ public final class StateStore implements Closeable {
         return pendingSnapshot;
     }
 
-    /// Also counts the directory in use if it has been lost.
+    /// Never reuses the number of the directory in use, even if that directory has been lost.
     private long nextNumber() throws IOException {
         return Math.max(
                 CurrentFolders.stateNumber(folder) + 1, CurrentFolders.nextStateNumber(disk));
@@ -644,7 +642,7 @@ public final class StateStore implements Closeable {
     }
 
     /// Returns the received snapshot, to be installed. From here on [#abandon] and [#receive] do
-    /// not delete its folder, since `CURRENT` may name it at any time.
+    /// not delete its directory, since `CURRENT` may name it at any time.
     ///
     /// @throws IllegalStateException if no complete snapshot of `zxid` was received
     public synchronized SnapshotReceiver takeForInstall(long zxid) {
@@ -661,7 +659,8 @@ public final class StateStore implements Closeable {
         return received;
     }
 
-    /// Switches to an installed snapshot, which `CURRENT` already names, and deletes the old state.
+    /// Switches to an installed snapshot, which `CURRENT` already names, and deletes the old
+    /// checkpoint.
     public synchronized void install(SnapshotReceiver received) throws IOException {
         closeEngine();
         unconfirmed = null;

@@ -13,15 +13,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Builds a tree from a stored state on a thread of its own, while the caller reads and decodes the
-/// rest. A small state is built by the caller.
+/// Builds a tree from a checkpoint on a separate thread, while the caller reads and decodes the
+/// rest. A small tree is built on the caller's thread.
 final class TreeBuilder implements AutoCloseable {
     private static final int BATCH = 4096;
 
     /// A batch is complete at this size, including paths and ACLs.
     private static final int BATCH_BYTES = 1 << 20;
 
-    /// Limit of the batches in memory that wait for the tree's thread.
+    /// Maximum number of batches that wait in memory for the builder thread.
     private static final int MAX_WAITING = 8;
 
     private final SortedStateLoader loader;
@@ -36,9 +36,9 @@ final class TreeBuilder implements AutoCloseable {
         this.loader = loader;
     }
 
-    /// Adds the next change, in the order of the keys.
+    /// Adds the next change, in key order.
     ///
-    /// @throws IllegalArgumentException if an earlier change does not fit the tree
+    /// @throws IllegalArgumentException if an earlier change could not be applied to the tree
     void accept(StateChange change) {
         batch.add(change);
         batchBytes += change.heapBytes();
@@ -55,7 +55,7 @@ final class TreeBuilder implements AutoCloseable {
 
     /// Returns the tree with all changes.
     ///
-    /// @throws IllegalArgumentException if a change does not fit the tree
+    /// @throws IllegalArgumentException if a change could not be applied to the tree
     Tree finish() {
         while (!waiting.isEmpty()) {
             await(waiting.remove());
@@ -88,7 +88,7 @@ final class TreeBuilder implements AutoCloseable {
         }
     }
 
-    /// Ends the thread.
+    /// Stops the thread.
     @Override
     public void close() {
         thread.shutdownNow();

@@ -16,8 +16,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.zip.CRC32C;
 
-/// Writes a whole tree into an empty state folder. The calling thread goes through the tree and
-/// stores, while others sort and encode.
+/// Writes a whole tree into an empty checkpoint directory. The calling thread walks the tree and
+/// stores the chunks, while other threads sort and encode them.
 public final class WholeState {
     /// Number of changes that are sorted and stored together.
     private static final int CHUNK_CHANGES = 64 << 10;
@@ -48,7 +48,7 @@ public final class WholeState {
         this.encoders = encoders;
     }
 
-    /// Stores a tree. {@return what [#checksum] must give afterwards}
+    /// Stores a tree. Returns the value that [#checksum] must return afterwards.
     public static long write(Tree tree, StateEngine engine) throws IOException {
         return write(tree, engine, ENCODERS, CHUNK_BYTES);
     }
@@ -116,7 +116,7 @@ public final class WholeState {
         return new Chunk(StateStore.sorted(encoded), sum);
     }
 
-    /// @param left number of chunks that may still be encoded afterwards
+    /// @param left number of chunks that may remain in progress
     private void storeAllBut(int left) throws IOException {
         while (encoding.size() > left) {
             try {

@@ -55,7 +55,8 @@ public final class OldVersions {
         }
     }
 
-    /// Sets the source of the heap size of the versions that client I/O threads have yet to pass.
+    /// Sets the supplier of the heap size of the versions that client I/O threads have yet to
+    /// process.
     public void trackReaders(LongSupplier retainedBytes) {
         readerBytes = retainedBytes;
     }
@@ -93,8 +94,8 @@ public final class OldVersions {
         return limitBytes() - retainedBytes();
     }
 
-    /// Returns whether a checkpoint should begin. The other half of its room is for the writes that
-    /// arrive while it runs.
+    /// Returns whether a checkpoint should begin, which is at half of its limit. The other half is
+    /// for the writes that arrive while it runs.
     public boolean isCheckpointDue() {
         long limit = limitBytes();
         return checkpoint.retainedBytes(newest) > Math.max(limit - pinnedBytes(), limit / 2) / 2;

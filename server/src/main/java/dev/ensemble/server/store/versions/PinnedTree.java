@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 /// A version of the tree that is kept for a slow reader: a learner that fetches a snapshot, or a
 /// backup.
 ///
-/// A monitor thread watches what the version retains while writes replace its znodes. When that is
-/// too much, it copies the version to a file and releases the tree. Readers continue from the file
-/// where they were, so a transfer finishes under any write load. If the disk has no space, the
-/// version is dropped and its readers fail.
+/// A monitor thread tracks how much heap the version retains while writes replace its znodes. When
+/// that is too much, it copies the version to a file and releases the tree. Readers resume from the
+/// file at the same position, so a transfer finishes under any write load. If the disk has no
+/// space, the version is dropped and its readers fail.
 ///
 /// Thread-safe.
 public final class PinnedTree implements StateSource, AutoCloseable {
@@ -33,7 +33,7 @@ public final class PinnedTree implements StateSource, AutoCloseable {
     /// The result of [Tree#measureRetainedBytes] when the newest version had this counter.
     private record Measurement(long retainedBytes, long supersededBytes) {}
 
-    /// Ends a walk through the tree after the tree was released.
+    /// Aborts a tree walk after the tree was released.
     private static final class Released extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -53,7 +53,7 @@ public final class PinnedTree implements StateSource, AutoCloseable {
     /// Null once no reader refers to the tree any more.
     private volatile @Nullable Tree tree;
 
-    /// Whether readers must leave the tree. They continue with the file if there is one.
+    /// Whether readers must stop using the tree. They continue with the file if there is one.
     private volatile boolean released;
 
     private volatile @Nullable SpillFile file;
@@ -92,7 +92,8 @@ public final class PinnedTree implements StateSource, AutoCloseable {
         }
     }
 
-    /// Returns whether the version has left the heap, or leaves it with its last reader.
+    /// Returns whether the version has been released from the heap, or will be with its last
+    /// reader.
     public boolean isReleased() {
         return released;
     }
@@ -202,8 +203,8 @@ public final class PinnedTree implements StateSource, AutoCloseable {
         released = true;
     }
 
-    /// Waits until all readers have left the tree. One that is blocked by its receiver is
-    /// interrupted once the tree would delay writes.
+    /// Waits until no reader uses the tree. A reader that is blocked by its receiver is interrupted
+    /// once the tree would delay writes.
     private void evictReaders() throws InterruptedException {
         do {
             synchronized (this) {

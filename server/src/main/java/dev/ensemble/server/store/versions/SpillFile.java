@@ -22,14 +22,14 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/// A temporary copy of a state on disk: keys and values as in the checkpoint, each pair after its
-/// two lengths and a checksum. It is never synced, and a start deletes it.
+/// A temporary copy of a tree on disk: keys and values as in the checkpoint, each pair after its
+/// two lengths and a checksum. It is never synced, and startup deletes it.
 final class SpillFile {
     private static final Logger LOG = LoggerFactory.getLogger(SpillFile.class);
     private static final int BLOCK_BYTES = 256 << 10;
 
-    /// Free space that the file leaves, at most: twice the default low-water mark, so that the
-    /// member is not paused for a full disk.
+    /// Upper bound for the space that the file must leave free: twice the default low-water mark,
+    /// so that the member is not paused for a full disk.
     private static final long SPARED_BYTES = 512L << 20;
 
     private final Disk disk;

@@ -28,13 +28,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Edits that become one transaction. Each is checked like the write of a client, so ACLs, quotas
-/// and the rules for tenants hold.
+/// Edits that become one transaction. Each is checked like a client's write, so ACLs, quotas and
+/// the rules for tenants apply.
 ///
 /// @param identities what ACLs are checked against
-/// @param stamp who wrote, see [ClientStamp]
+/// @param stamp identifies the writer, see [ClientStamp]
 /// @param planZxid the version of the tree that an undo was planned on; [#NO_PLAN] for plain edits.
-///   An undo skips a step that fails, whereas one failing plain edit rejects its whole batch
+///     An undo skips a step that fails, whereas one failing plain edit rejects its whole batch
 public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, long planZxid) {
     public static final long NO_PLAN = Long.MAX_VALUE;
 
@@ -48,8 +48,8 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
     /// @param codes one for each edit that was tried
     public record Decision(@Nullable Txn txn, List<Code> codes) {}
 
-    /// Takes the edits for one transaction from an iterator. A change of kind is the last one,
-    /// since its size is unknown here.
+    /// Takes the edits for one transaction from an iterator. A change of kind is always the last
+    /// one, since its size is unknown here.
     public static List<Edit> take(Iterator<? extends Edit> edits) {
         var some = new ArrayList<Edit>();
         for (long bytes = 0; edits.hasNext() && some.size() < MAX_EDITS && bytes < MAX_BYTES; ) {
@@ -211,7 +211,7 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
             return Code.OK;
         }
 
-        /// Keeps the present data, so only a znode that was created since the plan is a conflict.
+        /// Keeps the current data, so only a znode that was created since the plan is a conflict.
         private Code setKind(String path, long owner) {
             Stat stat = tree.stat(path);
             if (stat == null || stat.czxid() > batch.planZxid) {
@@ -243,7 +243,7 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
             return Code.OK;
         }
 
-        /// The znode of a tenant belongs to its operator, so an undo never changes it.
+        /// A tenant's znode is managed by the operator, so an undo never changes it.
         private Code checkUnchanged(String path) {
             Stat stat = tree.stat(path);
             if (stat == null) {

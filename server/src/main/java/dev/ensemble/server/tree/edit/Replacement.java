@@ -12,10 +12,10 @@ import java.util.Iterator;
 import java.util.List;
 
 /// Changes the kind of a znode. As in ZooKeeper, no transaction does that, so one multi deletes the
-/// znode with its subtree and creates them again with the same data, ACLs, versions and counters.
+/// znode with its subtree and recreates them with the same data, ACLs, versions and counters.
 ///
-/// Where that is not possible, a znode can still be made persistent by [#pin]. That is the second
-/// choice, because a leader of an older release ignores it.
+/// Where that is not possible, a znode can still be made persistent by [#pin]. That is only a
+/// fallback, because a leader of an older release ignores it.
 public final class Replacement {
     /// What [#isPossible] requires and what to do otherwise, for users.
     public static final String CONDITION =
@@ -26,8 +26,8 @@ public final class Replacement {
 
     private Replacement() {}
 
-    /// Returns whether the subtree fits into one transaction and may be created again. An ephemeral
-    /// znode may not: its deletion would tell other clients that a lock is free.
+    /// Returns whether the subtree fits into one transaction and may be recreated. An ephemeral
+    /// znode may not: its deletion would signal to other clients that a lock is free.
     public static boolean isPossible(Tree tree, String path) {
         long bytes = 0;
         Iterator<String> paths = Subtree.paths(tree, path).iterator();
@@ -67,7 +67,7 @@ public final class Replacement {
     /// Returns the operations that give a new znode the versions and the sequence counter of the
     /// one that it replaces. They must follow the creation of its children.
     ///
-    /// @param unpin whether this is the znode that gets another kind, which a pin would override
+    /// @param unpin whether this is the znode whose kind changes, which a pin would override
     static List<Txn> restoreCounters(StateChange.PutZnode was, boolean unpin) {
         var parts = new ArrayList<Txn>();
         int aversion = unpin ? was.aversion() % Owner.PINNED_ACL_VERSION : was.aversion();

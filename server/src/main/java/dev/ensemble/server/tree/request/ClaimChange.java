@@ -21,10 +21,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Function;
 
-/// A change that an operator asks for at the znode of a [Tenant]. Each change describes the state
-/// that it wants, so it may be repeated, also to another leader.
+/// A change that the operator requests at the znode of a [Tenant]. Each change describes the
+/// desired state, so it may be retried, even on another leader.
 public sealed interface ClaimChange {
-    /// Largest number of valid passwords. With more, the oldest ones end.
+    /// Maximum number of valid passwords. Beyond that, the oldest ones are retired.
     int MAX_DIGESTS = 10;
 
     /// The leader's decision about a change.
@@ -32,7 +32,7 @@ public sealed interface ClaimChange {
         /// Propose this transaction.
         record Propose(Txn txn) implements Decision {}
 
-        /// The tree is as the change wants it.
+        /// The tree is already in the desired state.
         record Nothing() implements Decision {}
 
         /// The change is not possible.
@@ -44,8 +44,8 @@ public sealed interface ClaimChange {
     /// @param outlook the tree as it will be once all outstanding proposals are committed
     Decision decide(Tree outlook);
 
-    /// Returns why this change would promise the tenants more than a tree of `limitBytes` holds;
-    /// null if it would not. A change that raises no quota always passes.
+    /// Returns why this change would make the tenants' quotas exceed what a tree of `limitBytes`
+    /// holds; null if it would not. A change that raises no quota always passes.
     default @Nullable String overcommitment(Tree outlook, long limitBytes) {
         return switch (this) {
             case Claim claim ->
@@ -60,8 +60,8 @@ public sealed interface ClaimChange {
     ///
     /// @param identities digests of one user, and `x509` and `sasl` names
     /// @param keepsOthers whether other passwords stay valid
-    /// @param maxTenants how many tenants may have an owner that begins like this one, up to its
-    ///   first slash; -1 for any number. Checked only for a new tenant
+    /// @param maxTenants how many tenants may share this owner's prefix up to the first slash; -1
+    ///     for no limit. Checked only for a new tenant
     record Claim(
             String path,
             String owner,
@@ -70,7 +70,7 @@ public sealed interface ClaimChange {
             TenantLimits limits,
             long maxTenants)
             implements ClaimChange {
-        /// Limits the tenant's record while ACLs are still being rewritten.
+        /// Limits the size of the tenant's record while ACLs are still being rewritten.
         private static final int MAX_RETIRED = 32;
 
         @Override
@@ -216,7 +216,7 @@ public sealed interface ClaimChange {
         }
     }
 
-    /// Changes nothing. The answer has the leader's committed tree.
+    /// Changes nothing. The reply carries the leader's committed tree.
     record Inspect() implements ClaimChange {
         @Override
         public Decision decide(Tree outlook) {
@@ -224,7 +224,7 @@ public sealed interface ClaimChange {
         }
     }
 
-    /// Ends all access to the znodes of a tenant that is about to be deleted.
+    /// Removes all access to the znodes of a tenant that is about to be deleted.
     record EndAccess(String path, String owner) implements ClaimChange {
         @Override
         public Decision decide(Tree outlook) {
@@ -236,8 +236,8 @@ public sealed interface ClaimChange {
         }
     }
 
-    /// Deletes znodes below a tenant's znode, and in the end that znode with its quota. A znode
-    /// that has other children stays.
+    /// Deletes znodes below a tenant's znode, and finally that znode with its quota. A znode that
+    /// has other children is kept.
     ///
     /// @param paths from [#subtree], children before their parent
     record Delete(String path, String owner, List<String> paths) implements ClaimChange {

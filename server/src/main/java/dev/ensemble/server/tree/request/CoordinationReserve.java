@@ -12,14 +12,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The room that a full tree keeps for locks, elections and registrations (safety rule 17). The
+/// The space that a full tree reserves for locks, elections and registrations (safety rule 17). The
 /// leader creates an instance when it finds the tree full, and drops it when there is room again.
 ///
-/// Only net growth counts, so a lock that is released gives its room back. If there are tenants,
-/// half of the room is open to all, and the other half is divided equally among the tenants and the
-/// rest of the tree. No tenant can take the part of another.
+/// Only net growth counts, so a released lock returns its space. If there are tenants, half of the
+/// reserve is shared, and the other half is divided equally among the tenants and the rest of the
+/// tree. No tenant can take another's part.
 ///
-/// Persistent znodes never go away by themselves, so they get only the first quarter of each part.
+/// Persistent znodes are never deleted automatically, so they get only the first quarter of each
+/// part.
 public final class CoordinationReserve {
     /// Largest data of an ephemeral znode or a container that may use the reserve.
     private static final int MAX_DATA_BYTES = 4 << 10;

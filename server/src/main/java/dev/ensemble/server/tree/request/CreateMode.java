@@ -16,7 +16,7 @@ record CreateMode(CreateOp op, int flags) {
     private static final int TTL = 5;
     private static final int SEQUENTIAL_TTL = 6;
 
-    /// Returns the mode, or null if the flags are not valid.
+    /// Returns the mode, or null if the flags are invalid.
     ///
     /// @param inMulti whether the request is part of a multi. There, ZooKeeper treats a createTTL
     ///     without a TTL flag as an ordinary create with these flags
@@ -47,8 +47,8 @@ record CreateMode(CreateOp op, int flags) {
 
     /// Returns the owner to store, see [Owner].
     ///
-    /// The opcode decides first: a create with the opcode for containers makes a container whatever
-    /// its flags say.
+    /// The opcode takes precedence: the container opcode creates a container regardless of the
+    /// flags.
     long owner(long session, long ttlMillis) {
         return switch (op) {
             case CONTAINER -> Owner.CONTAINER;

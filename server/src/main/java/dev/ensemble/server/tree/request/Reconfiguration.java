@@ -34,7 +34,7 @@ public final class Reconfiguration {
     ///
     /// @param minVoters number of voters that must remain
     /// @param multiAddress whether a member may have several addresses
-    /// @throws IllegalArgumentException if the request is not valid
+    /// @throws IllegalArgumentException if the request is invalid
     static QuorumConfig newConfiguration(
             Request.Reconfig request, QuorumConfig present, int minVoters, boolean multiAddress) {
         var members = new TreeMap<Integer, QuorumConfig.Server>();

@@ -17,9 +17,9 @@ import java.util.Objects;
 
 /// Writes the znodes below `/zookeeper/quota` that hold the limits and the usage of a tenant.
 ///
-/// Until then any client could write there. So none of its znodes is adopted: it might be
-/// ephemeral, a container or a TTL znode, and take the limits with it. Afterwards the znodes and
-/// their parent are read-only.
+/// Before the tenant exists, any client can write there. So no existing znode is adopted: it might
+/// be ephemeral, a container or a TTL znode, and its deletion would remove the limits. Afterwards
+/// the znodes and their parent are read-only.
 final class TenantQuotaZnodes {
     private static final byte[] EMPTY = new byte[0];
 
@@ -65,7 +65,7 @@ final class TenantQuotaZnodes {
         writer.putReadOnly(quota, EMPTY);
         writer.putReadOnly(limitsPath, text);
         writer.putData(limitsPath, text);
-        writer.putReadOnly(usagePath, EMPTY); // Each member counts the usage at the create.
+        writer.putReadOnly(usagePath, EMPTY); // Each member counts the usage on creation.
         return writer.txns;
     }
 

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 
-/// Turns a write request into a transaction, or into a refusal, on the leader
+/// Turns a write request into a transaction, or into a rejection, on the leader
 /// (`PrepRequestProcessor` in ZooKeeper).
 ///
 /// Immutable. If several checks would fail, clients depend on which error they get, so the order of
@@ -35,8 +35,8 @@ public final class TxnPreparer {
     /// Scheme of an ACL entry that stands for the identities of the client itself.
     private static final String AUTH = "auth";
 
-    /// Largest number of entries that a tenant may put into an ACL for others. Each request on the
-    /// znode goes through them.
+    /// Maximum number of entries for other identities that a tenant may put into an ACL. Each
+    /// request on the znode scans them.
     private static final int MAX_SHARED_ACL_ENTRIES = 100;
 
     private static final Comparator<Acl> ACL_ORDER =
@@ -47,13 +47,13 @@ public final class TxnPreparer {
     private final AclRules rules;
     private final Options options;
 
-    /// Settings that decide which requests are refused.
+    /// Settings that decide which requests are rejected.
     ///
     /// @param reconfigEnabled whether clients may change the ensemble's members
     /// @param extendedTypes whether TTL znodes are enabled
-    /// @param enforceQuota whether a write that exceeds a hard limit is refused
+    /// @param enforceQuota whether a write that exceeds a hard limit is rejected
     /// @param minVoters number of voters that must remain after a client's reconfig; 0 on a
-    ///   standalone server, which cannot be reconfigured
+    ///     standalone server, which cannot be reconfigured
     /// @param multiAddress whether a member may have several addresses
     /// @param tenantsOnly whether only the superuser may write outside the znodes of tenants
     public record Options(
@@ -86,7 +86,7 @@ public final class TxnPreparer {
         this.options = options;
     }
 
-    /// Returns the transaction for a request, or a refusal. Applying it to `outlook` cannot fail.
+    /// Returns the transaction for a request, or a rejection. Applying it to `outlook` cannot fail.
     ///
     /// @param attachZxid the session's `attachZxid` that the client's connection knows
     /// @param identities all identities of the connection
@@ -118,7 +118,7 @@ public final class TxnPreparer {
         };
     }
 
-    /// Returns whether a request creates an ephemeral znode, if it is not refused.
+    /// Returns whether a request creates an ephemeral znode, if it is not rejected.
     public static boolean isEphemeral(Request.Write request) {
         return switch (request) {
             case Request.Multi(List<Request.Write> parts) ->
@@ -138,7 +138,7 @@ public final class TxnPreparer {
 
     private Txn multi(List<Request.Write> parts, Requester requester, Tree outlook) {
         Code refusal = sessionRefusal(requester, outlook);
-        // SESSION_MOVED answers the whole request, since the connection is closed anyway.
+        // SESSION_MOVED fails the whole request, since the connection is closed anyway.
         if (refusal == Code.SESSION_MOVED || (refusal != null && parts.isEmpty())) {
             return new Txn.Refused(refusal);
         }
@@ -235,7 +235,7 @@ public final class TxnPreparer {
         return withinLimits(new Txn.Create(full, request.data(), acl, owner), requester, outlook);
     }
 
-    /// Returns a create with the ACL to store, or its refusal if it exceeds a limit.
+    /// Returns a create with the ACL to store, or a rejection if it exceeds a limit.
     private Txn withinLimits(Txn.Create create, Requester requester, Tree outlook) {
         String path = create.path();
         int dataBytes = length(create.data());
@@ -400,7 +400,7 @@ public final class TxnPreparer {
                 : new Txn.CloseSession(outlook.ephemerals(requester.session));
     }
 
-    /// Returns the transaction for a reconfig, or a refusal; see [#prepare].
+    /// Returns the transaction for a reconfig, or a rejection; see [#prepare].
     ///
     /// @param members the leader's knowledge about the members
     public Txn prepareReconfig(
@@ -490,9 +490,9 @@ public final class TxnPreparer {
                 : requester.access.permits(path, znode, perm, outlook);
     }
 
-    /// Returns the ACL to store, or null if the given one is not valid.
+    /// Returns the ACL to store, or null if the given one is invalid.
     ///
-    /// Removes duplicates, and replaces entries of the scheme `auth` by the client's identities.
+    /// Removes duplicates, and replaces entries of the scheme `auth` with the client's identities.
     private @Nullable List<Acl> normalizedAcl(@Nullable List<Acl> acl, Requester requester) {
         if (acl == null || acl.isEmpty()) {
             return null;
@@ -535,7 +535,7 @@ public final class TxnPreparer {
         return path.indexOf('/') >= 0 && path.indexOf('\0') < 0;
     }
 
-    /// Returns whether the version fits.
+    /// Returns whether the version matches.
     ///
     /// @param expected version from the request; -1 for any
     private static boolean isVersion(int expected, int actual) {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// An application that an operator has given one znode, with everything below it.
+/// An application to which the operator has assigned one znode and its subtree.
 ///
 /// The ACL of that znode is the tenant's record ([#acl]), so backups and snapshots contain it. It
 /// has entries of schemes that `AclRules` accepts from no client, so no client can forge it.
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 ///
 /// @param owner the operator's name for the tenant; never changes
 /// @param identities valid passwords as `digest:USER:HASH`, the current one first, and `x509` and
-///   `sasl` names
+///     `sasl` names
 /// @param retired former identities that ACLs below the znode may still name
 public record Tenant(
         String path, String owner, List<Id> identities, List<Id> retired, TenantLimits limits) {
@@ -86,8 +86,9 @@ public record Tenant(
         return identities.stream().map(id -> new Acl(perms, id)).toList();
     }
 
-    /// Returns whether no client can prove to be this tenant. Only the superuser may then use its
-    /// znodes, whatever their ACLs grant: the tenant may have added identities of its own choice.
+    /// Returns whether no client can authenticate as this tenant. Only the superuser may then use
+    /// its znodes, whatever their ACLs grant, since the tenant may have added identities of its own
+    /// choice.
     public boolean isRevoked() {
         for (Id id : identities) {
             if (!isRevokedDigest(id)) {
@@ -102,7 +103,7 @@ public record Tenant(
         return identities.stream().filter(id -> isDigest(id) && !isRevokedDigest(id)).toList();
     }
 
-    /// Returns the tenant with other identities. Those that it loses become retired.
+    /// Returns the tenant with new identities. Those that it loses become retired.
     public Tenant withIdentities(List<Id> next) {
         List<Id> kept = next.stream().map(Tenant::withoutHash).toList();
         List<Id> lost =
@@ -113,7 +114,7 @@ public record Tenant(
         return new Tenant(path, owner, next, lost, limits);
     }
 
-    /// Returns the tenant without any identity that a client can prove.
+    /// Returns the tenant without any identity that a client can authenticate as.
     public Tenant revoked() {
         String user =
                 identities.stream()
@@ -125,7 +126,7 @@ public record Tenant(
     }
 
     /// Returns the ACL to store below the tenant's znode. All entries for everyone, or for a
-    /// present or former identity of the tenant, become one entry for each present identity.
+    /// current or former identity of the tenant, become one entry for each current identity.
     public List<Acl> restrict(List<Acl> acl) {
         if (identities.isEmpty()) {
             return NOBODY; // The tenant is being deleted.

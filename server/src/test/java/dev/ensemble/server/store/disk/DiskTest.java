@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/// Behaviour that [FolderDisk] and the simulated [CrashingDisk] share.
+/// Behavior that [FolderDisk] and the simulated [CrashingDisk] share.
 final class DiskTest {
     enum Kind {
         FOLDER,

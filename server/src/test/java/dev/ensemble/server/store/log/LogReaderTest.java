@@ -137,7 +137,7 @@ final class LogReaderTest {
         }
     }
 
-    /// The last batch may still be being written, so it is not treated as damaged.
+    /// A write of the last batch may be in progress, so it is not treated as corrupt.
     @Test
     void stopsBeforeAnIncompleteBatch() throws IOException {
         append(1, 3);

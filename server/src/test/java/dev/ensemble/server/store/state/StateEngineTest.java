@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 
-/// Behaviour that [RocksEngine] and the engine of the crash tests share.
+/// Behavior that [RocksEngine] and the engine of the crash tests share.
 final class StateEngineTest {
     enum Kind {
         ROCKSDB,
@@ -159,7 +159,7 @@ final class StateEngineTest {
         assertThrows(DamagedException.class, () -> open(kind).close());
     }
 
-    /// RocksDB itself would begin an empty database there.
+    /// RocksDB itself would create an empty database there.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void lostPointerToTheManifestCostsNothing(boolean isDeleted) throws IOException {

@@ -44,7 +44,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 
-/// Stores states in RocksDB, in a real folder.
+/// Stores checkpoints in RocksDB, in a real directory.
 final class StateStoreTest {
     @TempDir Path folder;
 
@@ -281,7 +281,7 @@ final class StateStoreTest {
         }
     }
 
-    /// The reserve is in the log folder, which is replaced when a snapshot is installed.
+    /// The reserve is in the log directory, which is replaced when a snapshot is installed.
     @Test
     void reserveIsCreatedAgainAfterASnapshot() throws Exception {
         grow(20);
@@ -297,7 +297,7 @@ final class StateStoreTest {
         }
     }
 
-    /// `CURRENT` may already name its folder.
+    /// `CURRENT` may already name its directory.
     @Test
     void snapshotThatIsBeingInstalledIsNotAbandoned() throws Exception {
         grow(20);
@@ -426,7 +426,7 @@ final class StateStoreTest {
                 () -> StateCodec.change(new byte[] {'n', '/'}, node));
     }
 
-    /// A later release may add fields. Its znodes are read all the same.
+    /// A later release may add fields. Its znodes must still be readable.
     @Test
     void storedZnodesAreReadInEveryForm() throws Exception {
         grow(300);

@@ -194,8 +194,8 @@ final class ReadsTest {
         assertThrows(IllegalArgumentException.class, () -> read(new Request.AddWatch("/a", 0)));
     }
 
-    /// @return the text and Stat of a data slice, a [SystemError] for an error, and any other reply
-    ///   unchanged
+    /// Returns the text and Stat of a data slice, a [Failed] for an error, and any other reply
+    /// unchanged.
     private Object read(Request.Read request) {
         return switch (reads.read(request, tree, session, identities)) {
             case Reply.DataSlice(byte[] source, int from, int length, Stat stat) ->
