@@ -107,7 +107,7 @@ public final class EnsembleFixture {
 
     /// Marks a Job as finished.
     ///
-    /// @param condition `Complete` or `SystemError`
+    /// @param condition `Complete` or `Failed`
     public static void endJob(KubernetesClient client, Job job, String condition) {
         job.setStatus(
                 new JobStatusBuilder()

@@ -77,8 +77,8 @@ final class EarlyCommitChecks {
         if (message instanceof Message.SyncRequest(long sequence)) {
             syncFloors.putIfAbsent(sequence, simulation.invariants.lastCommitted());
         }
-        // Skips a sync that would overtake a write of its own member: it would be caught for that
-        // reason instead.
+        // Leaves a sync unchanged if it would overtake a write of its own member, because the
+        // mutation would then be caught for that reason instead.
         if (simulation.mutation == Mutation.SYNC_AT_COMMIT_POINT
                 && message instanceof Message.SyncReply reply
                 && peer.history().uncommitted().stream()

@@ -194,8 +194,8 @@ final class FaultInjector {
     }
 
     private void requestMembershipChange() {
-        // A voter with a new disk that is not readmitted yet already counts as a failure, which a
-        // smaller configuration could not tolerate as well.
+        // A voter with a new disk that is not readmitted yet already counts as one failure, and a
+        // smaller configuration could not tolerate another.
         for (QuorumConfig ensemble : simulation.invariants.activeConfigurations()) {
             if (!ensemble.voters().stream().allMatch(id -> isVoterWithCurrentDisk(id, ensemble))) {
                 return;

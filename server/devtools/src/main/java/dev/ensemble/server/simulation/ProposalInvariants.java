@@ -54,7 +54,8 @@ final class ProposalInvariants {
         }
         List<QuorumConfig> inForce = simulation.invariants.activeConfigurations();
         if (inForce.size() > 1 || !process.configuration().equals(inForce.getFirst())) {
-            // The second condition covers a leader that was replaced unawares. It commits nothing.
+            // The second condition covers a leader that does not know that it was replaced. It
+            // commits nothing.
             return;
         }
         Set<Integer> roomy = new HashSet<>(inForce.getFirst().voters());
