@@ -29,8 +29,8 @@ final class SimulatedHeap {
     /// By zxid of each proposal of this process: the limit that it must have known at the time.
     private final Map<Long, Long> limitsByZxid = new HashMap<>();
 
-    /// Size of the largest tree on which this process has proposed. The reserve extends from at
-    /// most this size.
+    /// Size of the largest tree on which this process has proposed. The reserve is measured from
+    /// this size at most.
     private long largestBytes;
 
     SimulatedHeap(Simulation simulation, int myid, long capacityBytes) {

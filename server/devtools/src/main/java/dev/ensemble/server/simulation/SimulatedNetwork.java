@@ -28,7 +28,7 @@ final class SimulatedNetwork {
 
         record MessageFrame(long epoch, Message message) implements Frame {}
 
-        /// A heartbeat that the link sends itself (see `net.LinkConnection`). For both numbers, 0
+        /// A heartbeat that the link sends itself (see `link.LinkConnection`). For both numbers, 0
         /// means not reported.
         record HeartbeatFrame(long turns, long intervalNanos, IdleOffer offer) implements Frame {}
     }

@@ -40,7 +40,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// One process of a member, from start to exit: the real [Member], and around it a small version of
-/// what `node` and `net` do.
+/// what `node`, `loop`, `link` and `client` do.
 final class SimulatedProcess {
     private static final long TICK_NANOS = 40 * Schedule.MILLIS;
 
@@ -55,7 +55,7 @@ final class SimulatedProcess {
     private static final long IDLE_HEARTBEAT_NANOS = Schedule.SECONDS;
 
     /// Delay until the start counter of another disk is on this member's disk (see
-    /// `node.Watchdog`).
+    /// `loop.Watchdog`).
     private static final long START_COUNTER_STORE_NANOS = 500 * Schedule.MILLIS;
 
     private static final long CONFIGURATION_FLUSH_NANOS = 5 * Schedule.MILLIS;
@@ -202,7 +202,7 @@ final class SimulatedProcess {
     }
 
     /// Returns the highest start that this member has seen of the other's disk, if it is later than
-    /// the current one: that disk was rolled back to an older copy. 0 otherwise (see `net.Links`).
+    /// the current one: that disk was rolled back to an older copy. 0 otherwise (see `link.Links`).
     long laterStartSeenOf(SimulatedProcess other) {
         StartId later = startCounters.laterStart(other.hello().incarnation(), other.start());
         return later == null || simulation.mutation == Mutation.STARTS_FORGOTTEN
@@ -346,7 +346,7 @@ final class SimulatedProcess {
                 members);
     }
 
-    // Links and heartbeats (see `net.Links`). They run independently of the member's turns.
+    // Links and heartbeats (see `link.Links`). They run independently of the member's turns.
 
     private void heartbeat() {
         heartbeatMissed = paused;
@@ -963,7 +963,7 @@ final class SimulatedProcess {
     }
 
     /// Flushes a committed configuration as soon as its log entry is on disk, as
-    /// `node.StateFlusher` does.
+    /// `loop.StateFlusher` does.
     private void flushConfiguration(long zxid) {
         if (host.disk().durableEnd() >= zxid) {
             flush();

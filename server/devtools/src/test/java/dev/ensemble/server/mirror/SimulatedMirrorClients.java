@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The client connections of a simulated mirror, and of the member that it becomes. `net` does the
-/// same for real ones.
+/// The client connections of a simulated mirror, and of the member that it becomes. `client` does
+/// the same for real ones.
 final class SimulatedMirrorClients implements SimulatedClient.Port {
     private static final long REPORT_NANOS = 500 * Schedule.MILLIS;
 
