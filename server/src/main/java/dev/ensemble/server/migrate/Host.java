@@ -124,8 +124,8 @@ final class Host {
         return ZooKeeperProcess.find(config.dataDir()) != null || isZooKeeperServing();
     }
 
-    /// Returns whether any ZooKeeper process must be one that a supervisor has restarted and that
-    /// will fail to start.
+    /// Returns whether ZooKeeper is blocked and not serving, so that a process of it can only be a
+    /// supervisor's restart that will fail.
     boolean isZooKeeperFailingToStart() throws IOException {
         return blocker().isBlocked() && !isZooKeeperServing();
     }

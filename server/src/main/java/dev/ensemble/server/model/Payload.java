@@ -9,7 +9,7 @@ import java.util.Objects;
 ///
 /// Thread-safe.
 public final class Payload {
-    /// Encoding of transactions. The package `store` implements it.
+    /// Encoding of transactions. The package `codec` implements it.
     public interface Codec {
         /// Returns the transaction with its encoded bytes.
         Payload encode(TxnHeader header, Txn txn);

@@ -6,8 +6,8 @@ import java.util.List;
 
 /// Reply to a client: the body of its response, or an error code for the response header.
 ///
-/// The package `tree` creates the replies to reads. The package `net` creates those to writes, from
-/// a [TxnResult].
+/// The package `tree` creates the replies to reads. The package `client.io` creates those to
+/// writes, from a [TxnResult].
 public sealed interface Reply {
     /// No body.
     record Empty() implements Reply {}

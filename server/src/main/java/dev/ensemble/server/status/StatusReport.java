@@ -168,7 +168,7 @@ public final class StatusReport {
                         .map(Peer.VoterInfo::myid)
                         .collect(Collectors.toSet());
         int tolerable = status.configuration().tolerableFailures(synced::contains);
-        // If no other voter could lead all the rest, losing the leader may lose the quorum.
+        // If no other voter could lead all the rest, the quorum may be lost with the leader.
         List<String> reasons = status.leadership().reasonsNotToStop();
         boolean needsLeader = reasons != null && reasons.stream().anyMatch(StatusJson::isPartition);
         return new StatusJson.Quorum(

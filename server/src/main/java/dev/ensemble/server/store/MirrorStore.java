@@ -26,8 +26,9 @@ import java.util.function.LongSupplier;
 /// The data directory of a mirror of another ensemble. It holds a checkpoint like that of a member,
 /// but no log: transactions after the checkpoint are fetched from the other ensemble again.
 ///
-/// [#seal] converts it to a member's directory. Until then it has no file `identity`, so no member
-/// starts in it, and the file `restoring` marks it as unfinished.
+/// [#seal] stops mirroring permanently, and [#finish] then converts the directory to a member's.
+/// Until then it has no file `identity`, so no member starts in it, and the file `restoring` marks
+/// it as unfinished.
 public final class MirrorStore implements AutoCloseable {
     /// Marker file of a mirror. Its line `sealed` is the zxid of the last transaction, or 0 before
     /// sealing. The mirror is sealed once the stored tree has that transaction.

@@ -94,8 +94,8 @@ public final class OldVersions {
         return limitBytes() - retainedBytes();
     }
 
-    /// Returns whether a checkpoint should begin, which is at half of its limit. The other half is
-    /// for the writes that arrive while it runs.
+    /// Returns whether a checkpoint should begin: the previous one retains half of the heap that it
+    /// may. The other half is for the writes that arrive while the new one runs.
     public boolean isCheckpointDue() {
         long limit = limitBytes();
         return checkpoint.retainedBytes(newest) > Math.max(limit - pinnedBytes(), limit / 2) / 2;
