@@ -202,10 +202,8 @@ final class ConfigReloaderTest {
 
     private static void await(Condition condition) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
-        var pause =
-                new CountDownLatch(
-                        1); // Only a pause between polls: the latch is never
-        // counted down.
+        // Only a pause between polls: the latch is never counted down.
+        var pause = new CountDownLatch(1);
         while (!condition.holds()) {
             assertTrue(System.nanoTime() < deadline, "it does not come true");
             assertFalse(pause.await(50, TimeUnit.MILLISECONDS));

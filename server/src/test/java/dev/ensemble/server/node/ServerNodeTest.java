@@ -117,8 +117,8 @@ final class ServerNodeTest {
             for (int i = 1; i < 100; i++) {
                 client.delete("/a" + i, -1);
             }
-            // Write enough log that another thread writes a checkpoint. Only then is the tree
-            // released that the next checkpoint is compared with.
+            // Write enough log that another thread writes a checkpoint. Only that releases the old
+            // tree, against which the checkpoint is compared.
             for (int i = 0; i < 70; i++) {
                 client.setData("/a0", million, -1);
             }

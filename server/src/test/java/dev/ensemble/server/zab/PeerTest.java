@@ -361,7 +361,7 @@ class PeerTest {
                         Effect.InSync.class));
     }
 
-    /// `net.LinksTest` checks that other members notice an old copy, and the simulation that
+    /// `link.LinksTest` checks that other members notice an old copy, and the simulation that
     /// nothing is lost.
     @Test
     @DisplayName(

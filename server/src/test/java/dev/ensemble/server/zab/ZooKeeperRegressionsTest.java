@@ -83,8 +83,8 @@ final class ZooKeeperRegressionsTest {
         return new Payload(new TxnHeader(0, 0, 0, 0, 0), new Txn.Configure(ensemble), new byte[8]);
     }
 
-    /// An established leader that has committed the founding configuration, as
-    /// `member.ProposeFunction` does first.
+    /// An established leader that has committed the founding configuration, as `member.Proposer`
+    /// does first.
     static TestPeer founded() {
         TestPeer bench = established();
         commit(bench, configure(Objects.requireNonNull(bench.peer.configurationToPropose())));

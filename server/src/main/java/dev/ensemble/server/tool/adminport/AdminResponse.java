@@ -52,7 +52,7 @@ public record AdminResponse(int status, InputStream body, int length, Socket soc
     ///
     /// @param config configuration file of that member
     /// @param silence read timeout
-    /// @throws InvalidConfig if the member's file configures no port for this
+    /// @throws InvalidConfig if the member's file configures no usable admin port
     public static AdminResponse fromLocalMember(
             Path config, String method, String path, Duration silence)
             throws InvalidConfig, TlsFailure, IOException {
