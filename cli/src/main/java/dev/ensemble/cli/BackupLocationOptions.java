@@ -16,7 +16,7 @@ final class BackupLocationOptions {
     private static final String REGION = "us-east-1";
 
     @Option(names = "--claim", paramLabel = "CLAIM", description = "A PersistentVolumeClaim.")
-    private @Nullable String claim;
+    private @Nullable String pvc;
 
     @Option(
             names = "--bucket",
@@ -59,17 +59,15 @@ final class BackupLocationOptions {
     /// @param prefix key prefix in the bucket
     /// @throws CommandFailure if the options contradict each other
     EnsembleBackupSpec.Destination destination(@Nullable String path, @Nullable String prefix) {
-        if (claim != null) {
-            refuseWithout(prefix, "--prefix", "--bucket");
+        if (pvc != null) {
+            rejectWithout(prefix, "--prefix", "--bucket");
         }
         if (bucket != null) {
-            refuseWithout(path, "--path", "--claim");
+            rejectWithout(path, "--path", "--claim");
         }
         S3Bucket s3 = s3(prefix);
         return new EnsembleBackupSpec.Destination(
-                claim == null
-                        ? null
-                        : new EnsembleBackupSpec.Claim(claim, path == null ? "" : path),
+                pvc == null ? null : new EnsembleBackupSpec.Claim(pvc, path == null ? "" : path),
                 s3);
     }
 
@@ -79,15 +77,15 @@ final class BackupLocationOptions {
     /// @throws CommandFailure if the options contradict each other
     EnsembleSpec.FromBackup fromFile(String file) {
         S3Bucket s3 = s3(null);
-        return new EnsembleSpec.FromBackup(claim, s3, file);
+        return new EnsembleSpec.FromBackup(pvc, s3, file);
     }
 
     /// Returns the file of a completed EnsembleBackup.
     ///
     /// @throws CommandFailure if the EnsembleBackup is not complete, or location options are given
-    ///     too
+    ///   too
     EnsembleSpec.FromBackup completedBackup(EnsembleBackup backup) {
-        refuseAll();
+        rejectAll();
         EnsembleBackupStatus status = backup.getStatus();
         if (backup.getSpec() == null
                 || status == null
@@ -120,32 +118,32 @@ final class BackupLocationOptions {
     /// Rejects all location options.
     ///
     /// @throws CommandFailure if one of them is given
-    void refuseAll() {
-        refuseWithout(claim, "--claim", "--file");
-        refuseWithout(bucket, "--bucket", "--file");
-        refuseBucketOptions();
+    void rejectAll() {
+        rejectWithout(pvc, "--claim", "--file");
+        rejectWithout(bucket, "--bucket", "--file");
+        rejectBucketOptions();
     }
 
     private @Nullable S3Bucket s3(@Nullable String prefix) {
-        if ((claim == null) == (bucket == null)) {
+        if ((pvc == null) == (bucket == null)) {
             throw new CommandFailure("use either --claim or --bucket");
         }
         if (bucket == null) {
-            refuseBucketOptions();
+            rejectBucketOptions();
             return null;
         }
         return new S3Bucket(
                 bucket, prefix, endpoint, region == null ? REGION : region, pathStyle, secret);
     }
 
-    private void refuseBucketOptions() {
-        refuseWithout(secret, "--secret", "--bucket");
-        refuseWithout(endpoint, "--endpoint", "--bucket");
-        refuseWithout(region, "--region", "--bucket");
-        refuseWithout(pathStyle, "--path-style", "--bucket");
+    private void rejectBucketOptions() {
+        rejectWithout(secret, "--secret", "--bucket");
+        rejectWithout(endpoint, "--endpoint", "--bucket");
+        rejectWithout(region, "--region", "--bucket");
+        rejectWithout(pathStyle, "--path-style", "--bucket");
     }
 
-    private static void refuseWithout(@Nullable Object value, String option, String companion) {
+    private static void rejectWithout(@Nullable Object value, String option, String companion) {
         if (value != null) {
             throw new CommandFailure(
                     "%s '%s' has no meaning without %s".formatted(option, value, companion));

@@ -37,30 +37,30 @@ final class DownCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        LocalDir folder = LocalEnsembles.existing(dir);
-        stop(folder, command.commandLine().getOut());
+        LocalDir directory = LocalEnsembles.existing(dir);
+        stop(directory, command.commandLine().getOut());
         return 0;
     }
 
     /// Stops the supervisor, which stops its members. Then stops members that still run because
     /// their supervisor was killed.
-    static void stop(LocalDir folder, PrintWriter out) throws InterruptedException {
-        LocalDir.Running running = folder.running();
+    static void stop(LocalDir directory, PrintWriter out) throws InterruptedException {
+        LocalDir.Running running = directory.running();
         if (running == null) {
-            out.println("No ensemble is running in " + folder.folder());
+            out.println("No ensemble is running in " + directory.directory());
             return;
         }
         List<LocalDir.ProcessId> stopped = new ArrayList<>();
         endProcess(running.supervisor(), stopped);
-        LocalDir.Running now = folder.running();
+        LocalDir.Running now = directory.running();
         for (LocalDir.ProcessId each : (now == null ? running : now).members().values()) {
             endProcess(each, stopped);
         }
-        folder.deleteRunning();
+        directory.deleteRunning();
         out.println(
                 stopped.isEmpty()
-                        ? "No member was running in " + folder.folder()
-                        : "Stopped; the data is kept in " + folder.folder());
+                        ? "No member was running in " + directory.directory()
+                        : "Stopped; the data is kept in " + directory.directory());
     }
 
     private static void endProcess(LocalDir.ProcessId pid, List<LocalDir.ProcessId> stopped)

@@ -69,7 +69,7 @@ record EnsembleFile(String name, EnsembleSpec spec) {
     /// Returns the Ensemble in the file.
     ///
     /// @throws CommandFailure if the file is invalid; the message names the field and its valid
-    ///     values
+    ///   values
     static EnsembleFile read(Path file) {
         return parse(file.toString(), text(file));
     }
@@ -89,7 +89,7 @@ record EnsembleFile(String name, EnsembleSpec spec) {
     static EnsembleFile parse(String file, String text) {
         Document document;
         try {
-            refuseInvalidCharacters(file, text);
+            rejectInvalidCharacters(file, text);
             document = YAML.readValue(text, Document.class);
         } catch (JsonProcessingException e) {
             throw new CommandFailure(file + ": " + describe(e));
@@ -116,7 +116,7 @@ record EnsembleFile(String name, EnsembleSpec spec) {
     }
 
     /// Rejects invalid UTF-8, except in comments, because it would silently change a name or value.
-    private static void refuseInvalidCharacters(String file, String text)
+    private static void rejectInvalidCharacters(String file, String text)
             throws JsonProcessingException {
         if (text.indexOf(TextFile.INVALID) < 0) {
             return;

@@ -352,8 +352,8 @@ final class KubectlPlugin implements Runnable {
                                             status.leader().member(),
                                             Labels.ADMIN_PORT);
                             var members = new HttpEnsembleClient(Duration.ofSeconds(10), signer)) {
-                        return printHandOver(
-                                members.handOver(
+                        return printTransfer(
+                                members.transferLeadership(
                                         URI.create("http://127.0.0.1:" + to.getLocalPort()),
                                         Audience.of(resource, status.ensembleId()),
                                         first + ordinal),
@@ -378,10 +378,10 @@ final class KubectlPlugin implements Runnable {
         return signer;
     }
 
-    private int printHandOver(RequestOutcome outcome, String member) {
+    private int printTransfer(RequestOutcome outcome, String member) {
         switch (outcome) {
             case RequestOutcome.Done _ -> out().println(member + " is now the leader");
-            case RequestOutcome.Refused(String why) ->
+            case RequestOutcome.Rejected(String why) ->
                     throw new CommandFailure(
                             "the leader refuses to transfer leadership to " + member + ": " + why);
             case RequestOutcome.Unknown(String why) ->

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 
 /// Directory of a local ensemble. It holds the identity (`ensemble.json`), the processes
 /// (`running.json`), and one subdirectory per member with configuration, data and log.
-record LocalDir(Path folder) {
+record LocalDir(Path directory) {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
@@ -86,31 +86,31 @@ record LocalDir(Path folder) {
 
     /// Returns the identity of the ensemble; null if the directory has none yet.
     @Nullable Identity identity() {
-        return read(folder.resolve("ensemble.json"), Identity.class);
+        return read(directory.resolve("ensemble.json"), Identity.class);
     }
 
     void identity(Identity identity) {
-        write(folder.resolve("ensemble.json"), identity);
+        write(directory.resolve("ensemble.json"), identity);
     }
 
     @Nullable Running running() {
-        return read(folder.resolve("running.json"), Running.class);
+        return read(directory.resolve("running.json"), Running.class);
     }
 
     void running(Running running) {
-        write(folder.resolve("running.json"), running);
+        write(directory.resolve("running.json"), running);
     }
 
     void deleteRunning() {
         try {
-            Files.deleteIfExists(folder.resolve("running.json"));
+            Files.deleteIfExists(directory.resolve("running.json"));
         } catch (IOException e) {
             throw new CommandFailure("cannot delete running.json", e);
         }
     }
 
     Path member(int myid) {
-        return folder.resolve("member-" + myid);
+        return directory.resolve("member-" + myid);
     }
 
     Path configFile(int myid) {

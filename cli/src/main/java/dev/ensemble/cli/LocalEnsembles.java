@@ -16,22 +16,22 @@ final class LocalEnsembles {
 
     private LocalEnsembles() {}
 
-    static Path defaultFolder(String name) {
+    static Path defaultDirectory(String name) {
         return ROOT.resolve(name);
     }
 
     /// Returns the named directory, or the only one under `.ensemble`.
     static LocalDir existing(@Nullable Path named) {
-        Path folder = named == null ? onlyFolder() : named;
-        LocalDir dir = new LocalDir(folder);
+        Path directory = named == null ? onlyDirectory() : named;
+        LocalDir dir = new LocalDir(directory);
         if (dir.identity() == null) {
             throw new CommandFailure(
-                    "there is no ensemble in " + folder + "; start one with `ensemble up`");
+                    "there is no ensemble in " + directory + "; start one with `ensemble up`");
         }
         return dir;
     }
 
-    private static Path onlyFolder() {
+    private static Path onlyDirectory() {
         if (!Files.isDirectory(ROOT)) {
             throw new CommandFailure(
                     "there is no ensemble in this directory (no %s); start one with `ensemble up`, or"

@@ -61,7 +61,7 @@ final class LocalStarter {
     /// @param portBase value of `--port-base`; null if it was not given
     LocalProcesses start(EnsembleFile file, @Nullable Integer portBase)
             throws InterruptedException {
-        refuseIfRunning();
+        rejectIfRunning();
         LocalDir.Identity identity = identity(file, portBase);
         for (int i : identity.ordinals()) {
             dir.writeConfig(identity, i, file.spec().settings());
@@ -74,7 +74,7 @@ final class LocalStarter {
                                 identity.members(),
                                 identity.members() == 1 ? "" : "s",
                                 identity.name(),
-                                dir.folder()));
+                                dir.directory()));
         try {
             for (int i : identity.ordinals()) {
                 processes.start(identity.myid(i));
@@ -122,7 +122,7 @@ final class LocalStarter {
         return true;
     }
 
-    private void refuseIfRunning() {
+    private void rejectIfRunning() {
         LocalDir.Running running = dir.running();
         if (running == null) {
             return;
@@ -151,7 +151,7 @@ final class LocalStarter {
         int replicas = file.spec().replicas();
         if (known == null) {
             Ports ports = portBase == null ? Ports.findFree(replicas) : new Ports(portBase);
-            refuseTakenPorts(ports, replicas);
+            rejectTakenPorts(ports, replicas);
             LocalDir.Identity made =
                     new LocalDir.Identity(
                             file.name(),
@@ -167,26 +167,26 @@ final class LocalStarter {
             }
             return made;
         }
-        refuseChange("metadata.name", known.name(), file.name());
-        refuseChange("spec.replicas", known.members(), replicas);
-        refuseChange("spec.firstMyid", known.firstMyid(), file.spec().firstMyid());
+        rejectChange("metadata.name", known.name(), file.name());
+        rejectChange("spec.replicas", known.members(), replicas);
+        rejectChange("spec.firstMyid", known.firstMyid(), file.spec().firstMyid());
         if (portBase != null) {
-            refuseChange("--port-base", known.portBase(), portBase);
+            rejectChange("--port-base", known.portBase(), portBase);
         }
-        refuseTakenPorts(known.ports(), replicas);
+        rejectTakenPorts(known.ports(), replicas);
         return known;
     }
 
-    private void refuseChange(String field, Object was, Object asked) {
+    private void rejectChange(String field, Object was, Object asked) {
         if (!was.equals(asked)) {
             throw new CommandFailure(
                     "%s: '%s' is invalid; expected %s, since the ensemble in %s was created with this value. For"
-                                    .formatted(field, asked, was, dir.folder())
+                                    .formatted(field, asked, was, dir.directory())
                             + " another ensemble, choose another directory with --dir");
         }
     }
 
-    private void refuseTakenPorts(Ports ports, int processes) {
+    private void rejectTakenPorts(Ports ports, int processes) {
         List<Ports.MemberPort> taken = ports.findTaken(processes);
         if (!taken.isEmpty()) {
             throw new CommandFailure(
@@ -246,7 +246,7 @@ final class LocalStarter {
                                                                         myid,
                                                                         say(answers.get(myid))))
                                                 .collect(Collectors.joining("\n")),
-                                        dir.folder()));
+                                        dir.directory()));
             }
         }
     }
@@ -297,9 +297,9 @@ final class LocalStarter {
     }
 
     private String dirOption(LocalDir.Identity identity) {
-        return LocalEnsembles.defaultFolder(identity.name()).equals(dir.folder())
+        return LocalEnsembles.defaultDirectory(identity.name()).equals(dir.directory())
                 ? ""
-                : " --dir " + dir.folder();
+                : " --dir " + dir.directory();
     }
 
     private String logTail(int myid) {

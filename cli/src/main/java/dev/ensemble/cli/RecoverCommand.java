@@ -46,7 +46,7 @@ final class RecoverCommand {
     ///
     /// @param backup name of an EnsembleBackup
     /// @throws CommandFailure if the options contradict each other or the EnsembleBackup does not
-    ///     exist
+    ///   exist
     EnsembleSpec.@Nullable FromBackup backupSource(
             @Nullable String backup, @Nullable String file, BackupLocationOptions storage) {
         if (backup != null && file != null) {
@@ -68,7 +68,7 @@ final class RecoverCommand {
         if (file != null) {
             return storage.fromFile(file);
         }
-        storage.refuseAll();
+        storage.rejectAll();
         return null;
     }
 

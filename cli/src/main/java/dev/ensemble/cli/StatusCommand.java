@@ -96,14 +96,14 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private void onThisMachine() {
-        LocalDir folder = LocalEnsembles.existing(dir);
-        LocalDir.Identity identity = folder.identity();
+        LocalDir directory = LocalEnsembles.existing(dir);
+        LocalDir.Identity identity = directory.identity();
         if (identity == null) {
-            throw new CommandFailure("there is no ensemble in " + folder.folder());
+            throw new CommandFailure("there is no ensemble in " + directory.directory());
         }
-        LocalDir.Running running = folder.running();
+        LocalDir.Running running = directory.running();
         PrintWriter out = command.commandLine().getOut();
-        out.println("Ensemble " + identity.name() + " in " + folder.folder());
+        out.println("Ensemble " + identity.name() + " in " + directory.directory());
         out.println("Connect  " + identity.connect());
         out.println();
         try (var client = new HttpEnsembleClient(Duration.ofSeconds(2))) {

@@ -179,13 +179,13 @@ final class UpCommand implements Callable<Integer> {
 
     private void onThisMachine(EnsembleFile ensemble) throws InterruptedException {
         Launcher launcher = Launcher.fromEnvironment();
-        LocalDir folder =
-                new LocalDir(dir == null ? LocalEnsembles.defaultFolder(ensemble.name()) : dir);
+        LocalDir directory =
+                new LocalDir(dir == null ? LocalEnsembles.defaultDirectory(ensemble.name()) : dir);
         List<String> options = ensemble.spec().jvm().options();
         try (var client = new HttpEnsembleClient(Duration.ofSeconds(2))) {
             LocalStarter starter =
                     new LocalStarter(
-                            folder,
+                            directory,
                             new LocalStarter.LauncherCommand(
                                     launcher.path(),
                                     options == null ? "" : String.join(" ", options)),

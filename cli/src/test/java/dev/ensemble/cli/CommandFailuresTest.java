@@ -62,8 +62,8 @@ final class CommandFailuresTest {
     @MethodSource("commands")
     void errorNamesTheFile(String command) throws IOException {
         Path malformed = Files.writeString(dir.resolve("malformed"), "kind: [Ensemble\n");
-        Path folder = Files.createDirectory(dir.resolve("folder"));
-        for (Path file : List.of(dir.resolve("missing"), folder, malformed)) {
+        Path directory = Files.createDirectory(dir.resolve("folder"));
+        for (Path file : List.of(dir.resolve("missing"), directory, malformed)) {
             var said = new StringWriter();
             String[] words =
                     Arrays.stream(command.split(" ", -1))

@@ -19,18 +19,18 @@ import java.util.TreeSet;
 
 /// Runs the completion script in bash.
 final class CompletionTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @BeforeEach
     void writeScript() throws Exception {
         var script = new StringWriter();
         CommandLine program = Main.commandLine().setOut(new PrintWriter(script, true));
         assertEquals(0, program.execute("completion"));
-        Files.writeString(folder.resolve("script"), script.toString());
+        Files.writeString(directory.resolve("script"), script.toString());
     }
 
     private Set<String> offers(String words, int word) throws Exception {
-        Path errors = folder.resolve("errors");
+        Path errors = directory.resolve("errors");
         Process bash =
                 new ProcessBuilder(
                                 "bash",
@@ -38,7 +38,7 @@ final class CompletionTest {
                                 "-c",
                                 // `compopt` exists only during completion.
                                 "compopt() { :; }; source "
-                                        + folder.resolve("script")
+                                        + directory.resolve("script")
                                         + "; COMP_WORDS=("
                                         + words
                                         + "); COMP_CWORD="

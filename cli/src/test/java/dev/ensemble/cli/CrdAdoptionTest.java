@@ -103,14 +103,14 @@ final class CrdAdoptionTest {
     }
 
     @Test
-    void definitionOfAnInstalledReleaseIsRefused() throws InterruptedException {
+    void definitionOfAnInstalledReleaseIsRejected() throws InterruptedException {
         expectDefinition(releaseAnnotations("old", "there"));
         expectReleases("there", "old", "sh.helm.release.v1.old.v1");
-        var refusal =
+        var rejection =
                 assertThrows(CommandFailure.class, () -> CrdAdoption.adopt(client, "new", "here"));
         assertTrue(
-                String.valueOf(refusal.getMessage()).contains("'old' in namespace 'there'"),
-                refusal::getMessage);
+                String.valueOf(rejection.getMessage()).contains("'old' in namespace 'there'"),
+                rejection::getMessage);
         assertEquals("GET", server.getLastRequest().getMethod());
     }
 

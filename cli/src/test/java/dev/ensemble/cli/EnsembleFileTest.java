@@ -57,9 +57,9 @@ final class EnsembleFileTest {
                         + " type (line 4); expected a list",
             })
     void errorNamesTheFieldAndValidValues(String yaml, String says) {
-        CommandFailure refusal =
+        CommandFailure rejection =
                 assertThrows(CommandFailure.class, () -> EnsembleFile.parse("x.yaml", HEAD + yaml));
-        assertTrue(refusal.getMessage().contains(says), refusal.getMessage());
+        assertTrue(rejection.getMessage().contains(says), rejection.getMessage());
     }
 
     @ParameterizedTest(name = "{0}")
@@ -70,10 +70,10 @@ final class EnsembleFileTest {
                 "'{apiVersion: ensemble.dev/v1alpha1, kind: Pod}' | kind:" + " 'Pod' is invalid",
                 "'{apiVersion: ensemble.dev/v1alpha1, kind: Ensemble}' | metadata.name is missing",
             })
-    void otherResourcesAreRefused(String yaml, String says) {
-        CommandFailure refusal =
+    void otherResourcesAreRejected(String yaml, String says) {
+        CommandFailure rejection =
                 assertThrows(CommandFailure.class, () -> EnsembleFile.parse("x.yaml", yaml));
-        assertTrue(refusal.getMessage().contains(says), refusal.getMessage());
+        assertTrue(rejection.getMessage().contains(says), rejection.getMessage());
     }
 
     private static final String WRITTEN =
@@ -103,13 +103,14 @@ final class EnsembleFileTest {
     }
 
     @Test
-    void valueThatIsNotUtf8IsRefusedWithItsLine(@TempDir Path dir) throws IOException {
+    void valueThatIsNotUtf8IsRejectedWithItsLine(@TempDir Path dir) throws IOException {
         byte[] bytes = WRITTEN.replace("'1500'", "'15 # é'").getBytes(ISO_8859_1);
         Path path = Files.write(dir.resolve("e.yaml"), bytes);
-        CommandFailure refusal = assertThrows(CommandFailure.class, () -> EnsembleFile.read(path));
+        CommandFailure rejection =
+                assertThrows(CommandFailure.class, () -> EnsembleFile.read(path));
         assertTrue(
-                refusal.getMessage().contains(", line 8: a character is not valid UTF-8"),
-                refusal.getMessage());
+                rejection.getMessage().contains(", line 8: a character is not valid UTF-8"),
+                rejection.getMessage());
         CommandFailure text =
                 assertThrows(CommandFailure.class, () -> EnsembleFile.parse("x", "kind:Ensemble"));
         assertTrue(

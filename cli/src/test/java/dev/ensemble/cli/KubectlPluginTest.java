@@ -163,7 +163,7 @@ final class KubectlPluginTest {
     }
 
     @Test
-    void consoleAsksAReadyPodForAPermitAndShowsItsRefusal() throws JsonProcessingException {
+    void consoleAsksAReadyPodForAPermitAndShowsItsRejection() throws JsonProcessingException {
         expectEnsemble(WELL);
         String pods = "/api/v1/namespaces/shop/pods";
         String selector =
@@ -273,7 +273,7 @@ final class KubectlPluginTest {
     }
 
     @Test
-    void refusalOfTheApiServerIsQuoted() {
+    void rejectionOfTheApiServerIsQuoted() {
         server.expect()
                 .get()
                 .withPath(ENSEMBLES + "/orders")
@@ -310,7 +310,7 @@ final class KubectlPluginTest {
     }
 
     @Test
-    void cliRefusesATlsFileWithoutTls() throws JsonProcessingException {
+    void cliRejectsATlsFileWithoutTls() throws JsonProcessingException {
         expectEnsemble(WELL);
         assertEquals(1, run("cli", "orders", "--client-configuration", "tls.cfg", "ls", "/"));
         assertEquals(
@@ -456,11 +456,11 @@ final class KubectlPluginTest {
                     recover orders --claim c                         | --claim 'c' has no meaning without --file
                     recover orders --file f --claim c --approve 0123456789ab | remove the options for the backup
                     """)
-    void contradictoryBackupOptionsAreRefused(String line, String refusal)
+    void contradictoryBackupOptionsAreRejected(String line, String rejection)
             throws JsonProcessingException {
         expectEnsemble(WELL);
         assertEquals(1, run(line.split(" ")));
-        assertTrue(err.toString().contains(refusal), err::toString);
+        assertTrue(err.toString().contains(rejection), err::toString);
     }
 
     private EnsembleSpec.FromBackup requestedBackup(String... more) throws JsonProcessingException {

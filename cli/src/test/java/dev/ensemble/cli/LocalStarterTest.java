@@ -46,14 +46,14 @@ final class LocalStarterTest {
     private final HttpEnsembleClient client = new HttpEnsembleClient(Duration.ofSeconds(5));
     private final StringWriter printed = new StringWriter();
     private final List<LocalProcesses> started = new ArrayList<>();
-    private final List<ServerSocket> claims = new ArrayList<>();
+    private final List<ServerSocket> pvcs = new ArrayList<>();
 
     @AfterEach
     void stop() throws IOException {
         started.forEach(LocalProcesses::stop);
         client.close();
-        for (ServerSocket claim : claims) {
-            claim.close();
+        for (ServerSocket pvc : pvcs) {
+            pvc.close();
         }
     }
 
@@ -101,8 +101,7 @@ final class LocalStarterTest {
         for (int base = FIRST_PORT_BASE; base < LAST_PORT_BASE; base += MAX_MEMBERS) {
             var ports = new Ports(base);
             try {
-                claims.add(
-                        new ServerSocket(ports.election(0), 1, InetAddress.getLoopbackAddress()));
+                pvcs.add(new ServerSocket(ports.election(0), 1, InetAddress.getLoopbackAddress()));
             } catch (IOException _) {
                 continue;
             }
@@ -169,9 +168,9 @@ final class LocalStarterTest {
         LocalDir.ProcessId member =
                 Objects.requireNonNull(Objects.requireNonNull(dir().running()).members().get(1));
         dir().running(new LocalDir.Running(new LocalDir.ProcessId(1, 12345), Map.of(1, member)));
-        CommandFailure refusal =
+        CommandFailure rejection =
                 assertThrows(CommandFailure.class, () -> start("spec: {replicas: 1}"));
-        assertTrue(refusal.getMessage().contains("still run"), refusal.getMessage());
+        assertTrue(rejection.getMessage().contains("still run"), rejection.getMessage());
         DownCommand.stop(dir(), new PrintWriter(printed));
         assertTrue(member.ifRunning().isEmpty());
         assertTrue(ProcessHandle.of(1).isPresent(), "another process with that number lives on");
@@ -180,12 +179,12 @@ final class LocalStarterTest {
 
     @Test
     void failedStartQuotesTheLogAndStopsAllMembers() {
-        CommandFailure refusal =
+        CommandFailure rejection =
                 assertThrows(
                         CommandFailure.class,
                         () -> start("spec: {replicas: 1, config: {fake.exit: '3'}}"));
-        assertTrue(refusal.getMessage().contains("exit code 3"), refusal.getMessage());
-        assertTrue(refusal.getMessage().contains("tickTime: 'x' is invalid"));
+        assertTrue(rejection.getMessage().contains("exit code 3"), rejection.getMessage());
+        assertTrue(rejection.getMessage().contains("tickTime: 'x' is invalid"));
         assertNull(dir().running());
     }
 
@@ -199,11 +198,11 @@ final class LocalStarterTest {
 
     @Test
     void memberThatExitsAtEachStartFailsTheCommand() {
-        CommandFailure refusal =
+        CommandFailure rejection =
                 assertThrows(
                         CommandFailure.class,
                         () -> start("spec: {replicas: 1, config: {fake.exit: '1'}}"));
-        assertTrue(refusal.getMessage().contains("exit code 1"), refusal.getMessage());
+        assertTrue(rejection.getMessage().contains("exit code 1"), rejection.getMessage());
         assertNull(dir().running());
     }
 
@@ -222,7 +221,7 @@ final class LocalStarterTest {
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1);
             int port = socket.getLocalPort();
             int base = port > 60000 ? port - 400 : port;
-            CommandFailure refusal =
+            CommandFailure rejection =
                     assertThrows(
                             CommandFailure.class,
                             () ->
@@ -230,7 +229,8 @@ final class LocalStarterTest {
                                                     EnsembleFile.parse(
                                                             "x.yaml", HEAD + "spec: {replicas: 1}"),
                                                     base));
-            assertTrue(refusal.getMessage().contains("port " + port + " ("), refusal.getMessage());
+            assertTrue(
+                    rejection.getMessage().contains("port " + port + " ("), rejection.getMessage());
             assertNull(dir().identity(), "nothing is left behind");
         }
     }
@@ -238,10 +238,10 @@ final class LocalStarterTest {
     @Test
     void existingEnsembleKeepsItsSize() throws Exception {
         start("spec: {replicas: 1}").stop();
-        CommandFailure refusal =
+        CommandFailure rejection =
                 assertThrows(CommandFailure.class, () -> start("spec: {replicas: 3}"));
         assertTrue(
-                refusal.getMessage().startsWith("spec.replicas: '3' is invalid; expected 1"),
-                refusal.getMessage());
+                rejection.getMessage().startsWith("spec.replicas: '3' is invalid; expected 1"),
+                rejection.getMessage());
     }
 }

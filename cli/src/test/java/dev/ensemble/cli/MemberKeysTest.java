@@ -13,7 +13,7 @@ import dev.ensemble.operator.certificates.CertificateIssuer;
 import dev.ensemble.operator.certificates.CertificateRotation;
 import dev.ensemble.operator.certificates.KeyPasswords;
 import dev.ensemble.operator.certificates.TlsSecrets;
-import dev.ensemble.operator.resources.ClaimTemplate;
+import dev.ensemble.operator.resources.PvcTemplate;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.ZooCfg;
 import dev.ensemble.server.config.Config;
@@ -37,7 +37,7 @@ import java.util.OptionalInt;
 final class MemberKeysTest {
     private static final String MOUNTED = "/etc/ensemble-tls";
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     @Test
     void memberCanReadOnlyItsOwnKey() throws Exception {
@@ -53,22 +53,22 @@ final class MemberKeysTest {
                         "id",
                         null,
                         3,
-                        ClaimTemplate.of(spec),
+                        PvcTemplate.of(spec),
                         new RenderContext.OperatorDefaults("server", "1", null, "PEM\n"));
         TlsStage stage = context.tls().stage();
         Map<String, String> owners = context.keyOwners(stage);
         KeyPasswords passwords = KeyPasswords.of(null, null);
-        Files.createDirectories(folder.resolve("own"));
+        Files.createDirectories(directory.resolve("own"));
         for (Map.Entry<String, String> file : sign(context, passwords.byFile(owners)).entrySet()) {
-            Files.writeString(folder.resolve("own").resolve(file.getKey()), file.getValue());
+            Files.writeString(directory.resolve("own").resolve(file.getKey()), file.getValue());
         }
-        String text = context.zooCfg().text().replace(MOUNTED, folder.toString());
+        String text = context.zooCfg().text().replace(MOUNTED, directory.toString());
         assertTrue(text.contains("sslQuorum=true\n"), text);
-        Path config = Files.writeString(folder.resolve("zoo.cfg"), text);
+        Path config = Files.writeString(directory.resolve("zoo.cfg"), text);
 
         Map<String, String> mounted = passwords.entries(owners.values());
         Files.writeString(
-                folder.resolve("password"), Objects.requireNonNull(mounted.get("orders-1")));
+                directory.resolve("password"), Objects.requireNonNull(mounted.get("orders-1")));
         Config second = Config.load(config, OptionalInt.of(2));
         TlsSettings members = Objects.requireNonNull(second.tls().members());
         TlsSettings clients = Objects.requireNonNull(second.tls().clients());
@@ -109,11 +109,11 @@ final class MemberKeysTest {
         ZooCfg file =
                 ZooCfg.of(
                         new ZooCfg.HostSettings(
-                                folder.toString(),
+                                directory.toString(),
                                 null,
                                 8080,
                                 7000,
-                                folder.resolve("token").toString(),
+                                directory.resolve("token").toString(),
                                 null),
                         Map.of(
                                 "maxClientCnxns",
@@ -127,7 +127,7 @@ final class MemberKeysTest {
                         ZooCfg.voters("orders", "shop", 1, 3),
                         ZooCfg.Bootstrap.UNANIMOUS,
                         "id");
-        Path config = Files.writeString(folder.resolve("zoo.cfg"), file.text());
+        Path config = Files.writeString(directory.resolve("zoo.cfg"), file.text());
         assertEquals(Config.load(config, OptionalInt.of(1)).hash(), file.hash());
     }
 }

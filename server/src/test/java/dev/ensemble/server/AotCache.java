@@ -22,7 +22,7 @@ final class AotCache {
 
     /// A step in building a cache.
     interface Step {
-        void run(Path folder) throws IOException, InterruptedException;
+        void run(Path directory) throws IOException, InterruptedException;
     }
 
     /// The workload for a training run.
@@ -33,14 +33,14 @@ final class AotCache {
     /// Returns the directory with the files of this kind and identity.
     ///
     /// @param identity identifies everything that the cache depends on; directories with another
-    ///     identity are deleted
+    ///   identity are deleted
     /// @param files writes the files that the cache refers to
     /// @param training builds the cache in the directory's final location, since the cache contains
-    ///     paths
-    static Path folder(String kind, String identity, Step files, Step training)
+    ///   paths
+    static Path directory(String kind, String identity, Step files, Step training)
             throws IOException, InterruptedException {
         Path all = Files.createDirectories(Repository.file("server/target/" + kind));
-        Path folder = all.resolve(identity);
+        Path directory = all.resolve(identity);
         // Tests run in several processes concurrently.
         try (var file =
                         FileChannel.open(
@@ -48,15 +48,15 @@ final class AotCache {
                                 StandardOpenOption.CREATE,
                                 StandardOpenOption.WRITE);
                 var _ = file.lock()) {
-            if (!Files.exists(folder)) {
+            if (!Files.exists(directory)) {
                 deleteEarlier(all);
                 Path unfinished = Files.createDirectory(all.resolve("unfinished"));
                 files.run(unfinished);
-                Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
-                training.run(folder);
+                Files.move(unfinished, directory, StandardCopyOption.ATOMIC_MOVE);
+                training.run(directory);
             }
         }
-        return folder;
+        return directory;
     }
 
     private static void deleteEarlier(Path all) throws IOException {
@@ -70,16 +70,16 @@ final class AotCache {
     }
 
     /// Returns the option that makes a training run write its cache.
-    static String output(Path folder) {
-        return "-XX:AOTCacheOutput=" + folder.resolve(UNFINISHED);
+    static String output(Path directory) {
+        return "-XX:AOTCacheOutput=" + directory.resolve(UNFINISHED);
     }
 
     /// Runs a program that was given [#output]. Without the cache the tests only take longer.
     ///
     /// @param use stops the program, unless it exits by itself
-    static void train(Path folder, List<String> command, Use use)
+    static void train(Path directory, List<String> command, Use use)
             throws IOException, InterruptedException {
-        Path log = folder.resolve("training.log");
+        Path log = directory.resolve("training.log");
         Process training =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
@@ -89,8 +89,8 @@ final class AotCache {
             use.of(training);
             // A training run that fails halfway also leaves a cache.
             if (training.waitFor(TRAINING_SECONDS, TimeUnit.SECONDS)
-                    && Files.exists(folder.resolve(UNFINISHED))) {
-                Files.move(folder.resolve(UNFINISHED), folder.resolve(NAME));
+                    && Files.exists(directory.resolve(UNFINISHED))) {
+                Files.move(directory.resolve(UNFINISHED), directory.resolve(NAME));
             } else {
                 System.err.println("servers start without an AOT cache; see " + log);
             }
@@ -100,8 +100,8 @@ final class AotCache {
     }
 
     /// Returns the options with which a JVM uses the cache, if there is one.
-    static List<String> options(Path folder) {
-        Path cache = folder.resolve(NAME);
+    static List<String> options(Path directory) {
+        Path cache = directory.resolve(NAME);
         return Files.exists(cache)
                 ? List.of("-XX:AOTCache=" + cache, "-Xlog:aot=off", "-Xlog:cds=off")
                 : List.of();

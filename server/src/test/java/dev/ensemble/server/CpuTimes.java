@@ -15,7 +15,7 @@ import java.util.Locale;
 ///
 /// JUnit discovers this class automatically (`junit-platform.properties`).
 public final class CpuTimes implements BeforeAllCallback, AfterAllCallback {
-    private static final Path FOLDER = Path.of("target");
+    private static final Path DIRECTORY = Path.of("target");
     private static final Path SELF = Path.of("/proc/self/stat");
 
     /// Fields 14 to 17 of `/proc/self/stat`, indexed from the field after the program's name: user
@@ -38,7 +38,7 @@ public final class CpuTimes implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
-        if (isOuter(context) && Files.isDirectory(FOLDER)) {
+        if (isOuter(context) && Files.isDirectory(DIRECTORY)) {
             String line =
                     String.format(
                             Locale.ROOT,
@@ -47,7 +47,7 @@ public final class CpuTimes implements BeforeAllCallback, AfterAllCallback {
                             (System.nanoTime() - nanosBefore) / 1e9,
                             context.getRequiredTestClass().getName());
             Files.writeString(
-                    FOLDER.resolve("cpu-times.txt"),
+                    DIRECTORY.resolve("cpu-times.txt"),
                     line,
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);

@@ -94,24 +94,24 @@ public final class ServerJvm {
                             .map(entry -> Path.of(entry).toAbsolutePath())
                             .filter(entry -> Files.exists(entry) && !entry.equals(TEST_CLASSES))
                             .toList();
-            Path folder =
-                    AotCache.folder(
+            Path directory =
+                    AotCache.directory(
                             "jvm",
                             identity(entries),
                             files -> unpack(entries, files),
                             finished -> train(finished, classPath(entries, finished)));
             List<String> options = new ArrayList<>();
-            options.add("-Djava.library.path=" + folder);
-            options.addAll(AotCache.options(folder));
-            return new Build(classPath(entries, folder), options);
+            options.add("-Djava.library.path=" + directory);
+            options.addAll(AotCache.options(directory));
+            return new Build(classPath(entries, directory), options);
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static String classPath(List<Path> entries, Path folder) {
+    private static String classPath(List<Path> entries, Path directory) {
         return entries.stream()
-                .map(entry -> jarOf(entry, folder).toString())
+                .map(entry -> jarOf(entry, directory).toString())
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
@@ -135,18 +135,18 @@ public final class ServerJvm {
 
     /// Returns the class path entry, or the jar that replaces a directory. The JVM caches only
     /// classes that come from jars.
-    private static Path jarOf(Path entry, Path folder) {
+    private static Path jarOf(Path entry, Path directory) {
         return Files.isDirectory(entry)
-                ? folder.resolve(Integer.toHexString(entry.hashCode()) + ".jar")
+                ? directory.resolve(Integer.toHexString(entry.hashCode()) + ".jar")
                 : entry;
     }
 
-    private static void unpack(List<Path> entries, Path folder) throws IOException {
+    private static void unpack(List<Path> entries, Path directory) throws IOException {
         for (Path entry : entries) {
             if (Files.isDirectory(entry)) {
-                jar(entry, jarOf(entry, folder));
+                jar(entry, jarOf(entry, directory));
             } else if (entry.getFileName().toString().startsWith("rocksdbjni")) {
-                unpackLibrary(entry, folder);
+                unpackLibrary(entry, directory);
             }
         }
     }
@@ -162,20 +162,21 @@ public final class ServerJvm {
     }
 
     /// Unpacks RocksDB's native library once, instead of in each process.
-    private static void unpackLibrary(Path jar, Path folder) throws IOException {
+    private static void unpackLibrary(Path jar, Path directory) throws IOException {
         String name =
                 "librocksdbjni-linux"
                         + (System.getProperty("os.arch").equals("aarch64") ? "-aarch64" : "64")
                         + ".so";
         try (var content = new JarFile(jar.toFile());
                 InputStream in = content.getInputStream(content.getJarEntry(name))) {
-            Files.copy(in, folder.resolve(name));
+            Files.copy(in, directory.resolve(name));
         }
     }
 
-    private static void train(Path folder, String classPath)
+    private static void train(Path directory, String classPath)
             throws IOException, InterruptedException {
-        List<String> options = List.of("-Djava.library.path=" + folder, AotCache.output(folder));
-        AotCache.train(folder, java(options, classPath, TRAINING), _ -> {});
+        List<String> options =
+                List.of("-Djava.library.path=" + directory, AotCache.output(directory));
+        AotCache.train(directory, java(options, classPath, TRAINING), _ -> {});
     }
 }

@@ -88,7 +88,7 @@ public final class ZooKeeperJvm {
         try {
             String identity = Runtime.version() + " " + SHORT_RUN + CLASS_PATH;
             return AotCache.options(
-                    AotCache.folder(
+                    AotCache.directory(
                             "zookeeper-jvm",
                             UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
                                     .toString(),
@@ -100,11 +100,11 @@ public final class ZooKeeperJvm {
     }
 
     /// Runs and exercises one server of an ensemble, so that the leader's classes are loaded.
-    private static void train(Path folder) throws IOException, InterruptedException {
+    private static void train(Path directory) throws IOException, InterruptedException {
         int port = FreePorts.take();
         Path config =
                 Files.writeString(
-                        folder.resolve("zoo.cfg"),
+                        directory.resolve("zoo.cfg"),
                         """
                         dataDir=%s
                         initLimit=10
@@ -117,14 +117,14 @@ public final class ZooKeeperJvm {
                         4lw.commands.whitelist=*
                         """
                                 .formatted(
-                                        Files.createDirectory(folder.resolve("data")),
+                                        Files.createDirectory(directory.resolve("data")),
                                         port,
                                         FreePorts.take(),
                                         FreePorts.take()));
-        Files.writeString(folder.resolve("data/myid"), "1");
+        Files.writeString(directory.resolve("data/myid"), "1");
         AotCache.train(
-                folder,
-                java(List.of(AotCache.output(folder)), CLASS_PATH, MAIN, config.toString()),
+                directory,
+                java(List.of(AotCache.output(directory)), CLASS_PATH, MAIN, config.toString()),
                 server -> {
                     use("127.0.0.1:" + port);
                     server.destroy();

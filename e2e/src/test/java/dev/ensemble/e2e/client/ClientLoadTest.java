@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 class ClientLoadTest {
     private static final int TICK_MILLIS = 200;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void zooKeeperPassesWhileItClosesConnections() throws Exception {
@@ -33,11 +33,11 @@ class ClientLoadTest {
         factory.configure(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
         factory.startup(
                 new ZooKeeperServer(
-                        folder.resolve("data").toFile(),
-                        folder.resolve("log").toFile(),
+                        directory.resolve("data").toFile(),
+                        directory.resolve("log").toFile(),
                         TICK_MILLIS));
         try {
-            Path file = folder.resolve("history.jsonl");
+            Path file = directory.resolve("history.jsonl");
             Process fleet = start(file, factory.getLocalPort());
             var history = new HistoryFile(file);
             awaitAcked(fleet, history, 100);

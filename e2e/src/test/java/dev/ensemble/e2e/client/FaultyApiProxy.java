@@ -46,7 +46,7 @@ public final class FaultyApiProxy implements AutoCloseable {
     private static final String SERVER = "https://kubernetes.default.svc";
     private static final Set<String> READS = Set.of("GET", "HEAD");
     private static final int TOO_MANY_REQUESTS = 429;
-    private static final int[] REFUSALS = {
+    private static final int[] REJECTIONS = {
         HttpURLConnection.HTTP_CONFLICT, TOO_MANY_REQUESTS, HttpURLConnection.HTTP_INTERNAL_ERROR
     };
     private static final byte[] NOTHING = {};
@@ -54,12 +54,12 @@ public final class FaultyApiProxy implements AutoCloseable {
     /// Faults to inject.
     ///
     /// @param delaySeconds delay of watch events
-    /// @param refusedPercent percentage of requests that are rejected with 409, 429 or 500, from 0
-    ///     to 99
+    /// @param rejectedPercent percentage of requests that are rejected with 409, 429 or 500, from 0
+    ///   to 99
     /// @param writesUntilExit kills the operator during one of this many writes after its start,
-    ///     either before the write reaches the API server or before the operator gets the response.
-    ///     0 never kills it
-    public record Faults(int delaySeconds, int refusedPercent, int writesUntilExit, long seed) {
+    ///   either before the write reaches the API server or before the operator gets the response. 0
+    ///   never kills it
+    public record Faults(int delaySeconds, int rejectedPercent, int writesUntilExit, long seed) {
         private static Faults of(List<String> numbers) {
             return new Faults(
                     Integer.parseInt(numbers.get(0)),
@@ -70,19 +70,20 @@ public final class FaultyApiProxy implements AutoCloseable {
 
         /// Returns the arguments that `of` parses.
         public List<String> arguments() {
-            return List.of("" + delaySeconds, "" + refusedPercent, "" + writesUntilExit, "" + seed);
+            return List.of(
+                    "" + delaySeconds, "" + rejectedPercent, "" + writesUntilExit, "" + seed);
         }
     }
 
     private final Faults faults;
     private final HttpClient client;
     private final String token;
-    private final Path folder;
+    private final Path directory;
     private final Path kubeconfig;
     private final List<String> command;
     private final HttpServer server;
     private final Random random;
-    private final AtomicInteger refusals = new AtomicInteger();
+    private final AtomicInteger rejections = new AtomicInteger();
     private final AtomicInteger events = new AtomicInteger();
     private @Nullable Process operator;
     private boolean closed;
@@ -91,24 +92,23 @@ public final class FaultyApiProxy implements AutoCloseable {
     private int endedBeforeWrite;
     private int endedAfterWrite;
 
-    private FaultyApiProxy(
-            Path authority, Path token, Path folder, Faults faults, List<String> command)
+    private FaultyApiProxy(Path ca, Path token, Path directory, Faults faults, List<String> command)
             throws IOException, GeneralSecurityException {
         this.faults = faults;
         this.token = Files.readString(token);
-        this.folder = folder;
+        this.directory = directory;
         this.command = command;
         this.random = new Random(faults.seed());
         this.client =
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
-                        .sslContext(sslContext(authority))
+                        .sslContext(sslContext(ca))
                         .build();
         this.server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.createContext("/", this::handle);
-        this.kubeconfig = folder.resolve("kubeconfig.yaml");
+        this.kubeconfig = directory.resolve("kubeconfig.yaml");
         Files.writeString(
                 kubeconfig,
                 """
@@ -145,11 +145,10 @@ public final class FaultyApiProxy implements AutoCloseable {
         System.exit(0);
     }
 
-    private static SSLContext sslContext(Path authority)
-            throws IOException, GeneralSecurityException {
+    private static SSLContext sslContext(Path ca) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(authority)) {
+        try (InputStream in = Files.newInputStream(ca)) {
             trusted.setCertificateEntry(
                     "cluster", CertificateFactory.getInstance("X.509").generateCertificate(in));
         }
@@ -166,7 +165,7 @@ public final class FaultyApiProxy implements AutoCloseable {
             return;
         }
         writesLeft = 1 + random.nextInt(Math.max(1, faults.writesUntilExit()));
-        File log = folder.resolve("operator.log").toFile();
+        File log = directory.resolve("operator.log").toFile();
         var builder =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
@@ -187,8 +186,8 @@ public final class FaultyApiProxy implements AutoCloseable {
             boolean aside = path.contains("/leases") || path.contains("/events");
             if (aside) {
                 forward(exchange, body);
-            } else if (isRefused()) {
-                refuse(exchange);
+            } else if (isRejected()) {
+                reject(exchange);
             } else if (READS.contains(exchange.getRequestMethod()) || !isLast()) {
                 forward(exchange, body);
             } else {
@@ -199,8 +198,8 @@ public final class FaultyApiProxy implements AutoCloseable {
         }
     }
 
-    private synchronized boolean isRefused() {
-        return random.nextInt(100) < faults.refusedPercent();
+    private synchronized boolean isRejected() {
+        return random.nextInt(100) < faults.rejectedPercent();
     }
 
     /// Returns whether to kill the operator at this write.
@@ -209,8 +208,8 @@ public final class FaultyApiProxy implements AutoCloseable {
         return faults.writesUntilExit() > 0 && --writesLeft == 0;
     }
 
-    private void refuse(HttpExchange exchange) throws IOException {
-        int code = REFUSALS[refusals.getAndIncrement() % REFUSALS.length];
+    private void reject(HttpExchange exchange) throws IOException {
+        int code = REJECTIONS[rejections.getAndIncrement() % REJECTIONS.length];
         String status =
                 """
                 {"kind":"Status","apiVersion":"v1","status":"Failure","message":"refused by a test","code":%d}\
@@ -332,7 +331,7 @@ public final class FaultyApiProxy implements AutoCloseable {
             System.out.println("endedBeforeAWrite=" + endedBeforeWrite);
             System.out.println("endedBehindAWrite=" + endedAfterWrite);
         }
-        System.out.println("refusals=" + refusals);
+        System.out.println("refusals=" + rejections);
         System.out.println("piecesOfWatches=" + events);
         server.stop(0);
         client.shutdownNow();

@@ -30,11 +30,11 @@ public final class Bucket implements AutoCloseable {
     private final String endpoint;
 
     /// @param content directory whose subdirectory [#NAME] holds the objects; null for an empty
-    ///     bucket in memory
-    Bucket(Cluster cluster, Path folder, String namespace, @Nullable Path content) {
-        Path output = folder.resolve("vault.txt");
+    ///   bucket in memory
+    Bucket(Cluster cluster, Path directory, String namespace, @Nullable Path content) {
+        Path output = directory.resolve("vault.txt");
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Files.deleteIfExists(output);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -18,31 +18,31 @@ import java.util.Map;
 public final class Certificates {
     private static final String PASSWORD = "changeit";
 
-    private final Path folder;
-    private final Path authority;
+    private final Path directory;
+    private final Path ca;
     private int signed;
 
-    /// @param folder directory for the key stores
-    public Certificates(Path folder) throws IOException {
-        this.folder = Files.createDirectories(folder);
-        this.authority = folder.resolve("ca.p12");
-        Files.deleteIfExists(authority);
-        generate(authority, "CN=the authority", "bc:c");
+    /// @param directory directory for the key stores
+    public Certificates(Path directory) throws IOException {
+        this.directory = Files.createDirectories(directory);
+        this.ca = directory.resolve("ca.p12");
+        Files.deleteIfExists(ca);
+        generate(ca, "CN=the authority", "bc:c");
     }
 
     /// Returns a new key and certificate for these DNS names: `tls.crt`, `tls.key` and `ca.crt`,
     /// each in base64.
     public Map<String, String> sign(String... names) {
         String alternatives = "san=dns:" + String.join(",dns:", names);
-        Path store = folder.resolve("own-" + signed++ + ".p12");
-        Path request = folder.resolve("own.csr");
+        Path store = directory.resolve("own-" + signed++ + ".p12");
+        Path request = directory.resolve("own.csr");
         try {
             Files.deleteIfExists(store);
             generate(store, "CN=member", alternatives);
             keytool(store, "-certreq", "-alias", "own", "-file", request.toString());
             String own =
                     keytool(
-                            authority,
+                            ca,
                             "-gencert",
                             "-alias",
                             "own",
@@ -56,7 +56,7 @@ public final class Certificates {
             return Map.of(
                     "tls.crt", base64(own),
                     "tls.key", base64(key(store)),
-                    "ca.crt", base64(keytool(authority, "-exportcert", "-alias", "own", "-rfc")));
+                    "ca.crt", base64(keytool(ca, "-exportcert", "-alias", "own", "-rfc")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

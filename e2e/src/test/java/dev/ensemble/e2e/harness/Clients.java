@@ -53,12 +53,19 @@ public final class Clients implements AutoCloseable {
         public static final Options LONG_SESSIONS = new Options(LONG_SESSION_MILLIS, null);
     }
 
-    Clients(Cluster cluster, Report report, Path folder, String servers, String id, Options how) {
+    Clients(
+            Cluster cluster,
+            Report report,
+            Path directory,
+            String servers,
+            String id,
+            Options how) {
         this.report = report;
-        Path file = folder.resolve("history-%s.jsonl".formatted(id.substring(id.indexOf('-') + 1)));
+        Path file =
+                directory.resolve("history-%s.jsonl".formatted(id.substring(id.indexOf('-') + 1)));
         this.history = new HistoryFile(file);
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Files.deleteIfExists(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -21,33 +21,34 @@ public final class Diagnostics {
 
     private Diagnostics() {}
 
-    public static void save(KubernetesClient client, String namespace, Path folder) {
+    public static void save(KubernetesClient client, String namespace, Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             for (Pod pod : client.pods().inNamespace(namespace).list().getItems()) {
                 String name = pod.getMetadata().getName();
-                Files.writeString(folder.resolve(name + ".yaml"), Serialization.asYaml(pod));
+                Files.writeString(directory.resolve(name + ".yaml"), Serialization.asYaml(pod));
                 Files.writeString(
-                        folder.resolve(name + ".log"), log(client, namespace, name, false));
+                        directory.resolve(name + ".log"), log(client, namespace, name, false));
                 Files.writeString(
-                        folder.resolve(name + "-previous.log"), log(client, namespace, name, true));
+                        directory.resolve(name + "-previous.log"),
+                        log(client, namespace, name, true));
             }
             Files.writeString(
-                    folder.resolve("events.yaml"),
+                    directory.resolve("events.yaml"),
                     Serialization.asYaml(client.v1().events().inNamespace(namespace).list()));
             Files.writeString(
-                    folder.resolve("statefulsets.yaml"),
+                    directory.resolve("statefulsets.yaml"),
                     Serialization.asYaml(
                             client.apps().statefulSets().inNamespace(namespace).list()));
             Files.writeString(
-                    folder.resolve("ensembles.json"),
+                    directory.resolve("ensembles.json"),
                     // The response is null if the CRD is missing.
                     String.valueOf(
                             client.raw(
                                     "/apis/ensemble.dev/v1alpha1/namespaces/%s/ensembles"
                                             .formatted(namespace))));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write to " + folder, e);
+            throw new UncheckedIOException("cannot write to " + directory, e);
         }
     }
 

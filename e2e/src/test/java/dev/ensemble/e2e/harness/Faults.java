@@ -47,9 +47,9 @@ public record Faults(KubernetesClient client, String namespace) {
     }
 
     /// Returns the directory on the node that contains the pod's volume.
-    public String folder(String pod) {
+    public String directory(String pod) {
         Pod there = client.pods().inNamespace(namespace).withName(pod).require();
-        String claim =
+        String pvc =
                 there.getSpec().getVolumes().stream()
                         .filter(v -> v.getPersistentVolumeClaim() != null)
                         .findFirst()
@@ -59,7 +59,7 @@ public record Faults(KubernetesClient client, String namespace) {
         String volume =
                 client.persistentVolumeClaims()
                         .inNamespace(namespace)
-                        .withName(claim)
+                        .withName(pvc)
                         .require()
                         .getSpec()
                         .getVolumeName();
@@ -116,15 +116,15 @@ public record Faults(KubernetesClient client, String namespace) {
     /// @return the number of deleted PVCs
     public int loseVolume(String pod) {
         Pod there = client.pods().inNamespace(namespace).withName(pod).require();
-        var claims =
+        var pvcs =
                 there.getSpec().getVolumes().stream()
                         .filter(v -> v.getPersistentVolumeClaim() != null)
                         .map(v -> v.getPersistentVolumeClaim().getClaimName())
                         .toList();
         // The PVCs disappear after the pod, and the next pod waits for new ones.
-        claims.forEach(claim ->
-                client.persistentVolumeClaims().inNamespace(namespace).withName(claim).delete());
+        pvcs.forEach(pvc ->
+                client.persistentVolumeClaims().inNamespace(namespace).withName(pvc).delete());
         delete(pod);
-        return claims.size();
+        return pvcs.size();
     }
 }

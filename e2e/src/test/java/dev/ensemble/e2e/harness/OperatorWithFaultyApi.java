@@ -36,20 +36,20 @@ public final class OperatorWithFaultyApi implements AutoCloseable {
         this.report = report;
         this.name = name;
         cluster.requireLocalFiles();
-        Path folder = stories.resolve(name);
-        output = folder.resolve("counted.properties");
-        Path authority = folder.resolve("authority.pem");
-        Path token = folder.resolve("token");
+        Path directory = stories.resolve(name);
+        output = directory.resolve("counted.properties");
+        Path ca = directory.resolve("authority.pem");
+        Path token = directory.resolve("token");
         try {
-            Files.createDirectories(folder);
-            Files.deleteIfExists(folder.resolve("operator.log"));
-            Files.writeString(authority, authority(cluster.client()));
+            Files.createDirectories(directory);
+            Files.deleteIfExists(directory.resolve("operator.log"));
+            Files.writeString(ca, ca(cluster.client()));
             Files.writeString(token, token(cluster.client()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         List<String> arguments =
-                new ArrayList<>(List.of(authority.toString(), token.toString(), folder.toString()));
+                new ArrayList<>(List.of(ca.toString(), token.toString(), directory.toString()));
         arguments.addAll(faults.arguments());
         arguments.addAll(
                 List.of(
@@ -69,7 +69,7 @@ public final class OperatorWithFaultyApi implements AutoCloseable {
     }
 
     /// Returns the API server's CA, which every namespace has in a ConfigMap.
-    private static String authority(KubernetesClient client) {
+    private static String ca(KubernetesClient client) {
         return Objects.requireNonNull(
                 client.configMaps()
                         .inNamespace(Operator.NAMESPACE)

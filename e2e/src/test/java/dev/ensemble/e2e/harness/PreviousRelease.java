@@ -19,11 +19,11 @@ public record PreviousRelease(Path chart, List<Path> images, String version) {
     ///
     /// @throws org.opentest4j.TestAbortedException if it was not built
     public static PreviousRelease require(Settings settings) {
-        Path folder = settings.home().resolve("e2e/target/previous");
+        Path directory = settings.home().resolve("e2e/target/previous");
         assumeTrue(
-                Files.exists(folder.resolve("commit")),
+                Files.exists(directory.resolve("commit")),
                 "there is no previous release; e2e/previous-release builds it");
-        Path chart = folder.resolve("chart");
+        Path chart = directory.resolve("chart");
         try {
             Map<?, ?> description =
                     Serialization.unmarshal(
@@ -31,8 +31,8 @@ public record PreviousRelease(Path chart, List<Path> images, String version) {
             return new PreviousRelease(
                     chart,
                     List.of(
-                            folder.resolve("ensemble-server.tar"),
-                            folder.resolve("ensemble-operator.tar")),
+                            directory.resolve("ensemble-server.tar"),
+                            directory.resolve("ensemble-operator.tar")),
                     String.valueOf(description.get("appVersion")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

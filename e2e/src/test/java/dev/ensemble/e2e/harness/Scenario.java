@@ -48,7 +48,7 @@ public final class Scenario implements AutoCloseable {
     private final Cluster cluster;
     private final Settings settings;
     private final Operator operator;
-    private final Path folder;
+    private final Path directory;
     private final Report report;
     private final String id = Long.toString(System.nanoTime() & 0xffffff, 36);
     private final String namespace;
@@ -59,9 +59,9 @@ public final class Scenario implements AutoCloseable {
         this.cluster = cluster;
         this.settings = settings;
         this.operator = operator;
-        this.folder = settings.home().resolve("e2e/target/" + name);
+        this.directory = settings.home().resolve("e2e/target/" + name);
         this.namespace = name + "-" + id;
-        this.report = new Report(folder.resolve("report.txt"));
+        this.report = new Report(directory.resolve("report.txt"));
     }
 
     void open() {
@@ -125,8 +125,8 @@ public final class Scenario implements AutoCloseable {
     }
 
     /// Returns the directory for reports and diagnostics.
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     public Report report() {
@@ -144,14 +144,14 @@ public final class Scenario implements AutoCloseable {
     /// Returns the current sizes of all volumes in the namespace.
     public List<Quantity> volumeSizes() {
         return client().persistentVolumeClaims().inNamespace(namespace).list().getItems().stream()
-                .map(claim -> claim.getStatus().getCapacity().get("storage"))
+                .map(pvc -> pvc.getStatus().getCapacity().get("storage"))
                 .toList();
     }
 
     /// Applies an `Ensemble` without waiting for it.
     ///
     /// @param spec spec in YAML; missing fields get the version under test, small volumes, small
-    ///     pods and the JVM options for short-lived members
+    ///   pods and the JVM options for short-lived members
     public EnsembleView apply(String name, String spec) {
         Map<String, Object> all = fields(spec);
         all.putIfAbsent("version", settings.version());
@@ -291,34 +291,34 @@ public final class Scenario implements AutoCloseable {
     ///
     /// @param servers connect string
     public Clients clients(String servers, Clients.Options how) {
-        return new Clients(cluster, report, folder, servers, id + "-" + clientRuns++, how);
+        return new Clients(cluster, report, directory, servers, id + "-" + clientRuns++, how);
     }
 
     /// Starts an operator with a faulty connection to the API server. The installed operator must
     /// have no pod at that time.
     public OperatorWithFaultyApi operatorWithFaultyApi(String name, FaultyApiProxy.Faults faults) {
-        return new OperatorWithFaultyApi(cluster, settings, report, folder, name, faults);
+        return new OperatorWithFaultyApi(cluster, settings, report, directory, name, faults);
     }
 
     /// Starts an S3 store with a bucket for backups.
     public Bucket bucket() {
-        return new Bucket(cluster, folder, namespace, null);
+        return new Bucket(cluster, directory, namespace, null);
     }
 
     /// Starts an S3 store with a bucket that contains files.
     ///
     /// @param content directory whose subdirectory [Bucket#NAME] holds the objects
     public Bucket bucket(Path content) {
-        return new Bucket(cluster, folder, namespace, content);
+        return new Bucket(cluster, directory, namespace, content);
     }
 
     /// Starts a real ZooKeeper ensemble: the StatefulSet `zookeeper` with three servers, whose
     /// clients connect to the Service of that name. The servers use quorum TLS.
     ///
     /// @param secret name of a Secret with `tls.pem` (a private key and its certificate) and
-    ///     `ca.crt`
+    ///   `ca.crt`
     public void startZooKeeper(String secret) {
-        Path archive = folder.resolve("zookeeper.tar");
+        Path archive = directory.resolve("zookeeper.tar");
         ZooKeeperImage.write(settings.image("ensemble-server"), archive);
         cluster.loadImage(archive);
         String command = Serialization.asJson(ZooKeeperImage.COMMAND);
@@ -426,8 +426,8 @@ public final class Scenario implements AutoCloseable {
     void saveDiagnostics(Throwable failure) {
         report.say("FAILED " + failure);
         try {
-            Diagnostics.save(client(), namespace, folder.resolve("remains"));
-            Diagnostics.save(client(), Operator.NAMESPACE, folder.resolve("remains-operator"));
+            Diagnostics.save(client(), namespace, directory.resolve("remains"));
+            Diagnostics.save(client(), Operator.NAMESPACE, directory.resolve("remains-operator"));
         } catch (RuntimeException e) {
             failure.addSuppressed(e);
         }

@@ -23,7 +23,7 @@ import java.util.Objects;
 /// ensemble starts from the backup.
 @ExtendWith(ScenarioExtension.class)
 class BackupIT {
-    private static final String CLAIM =
+    private static final String PVC =
             """
             apiVersion: v1
             kind: PersistentVolumeClaim
@@ -51,7 +51,7 @@ class BackupIT {
         int znodes;
         try (Clients clients = story.clients(before)) {
             clients.awaitProgress();
-            story.applyYaml(CLAIM);
+            story.applyYaml(PVC);
             story.applyYaml(BACKUP);
             Duration took =
                     Await.until("the backup", Scenario.TIMEOUT, () -> missing(status(story)));

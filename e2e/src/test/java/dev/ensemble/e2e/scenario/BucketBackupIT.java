@@ -65,9 +65,9 @@ class BucketBackupIT {
             }
             story.kubectl("delete", "ensbaksched", "often");
             story.applyYaml(WRONG);
-            String refused = refused(story, bucket);
-            assertTrue(refused.contains("Failed"), refused);
-            story.report().say("with a wrong key: " + refused.strip().lines().toList().getLast());
+            String rejected = rejected(story, bucket);
+            assertTrue(rejected.contains("Failed"), rejected);
+            story.report().say("with a wrong key: " + rejected.strip().lines().toList().getLast());
             story.assertHealthy(orders, 3, 1); // One restart: the leader that was killed.
 
             EnsembleView copy =
@@ -151,7 +151,7 @@ class BucketBackupIT {
     }
 
     /// Returns the plugin's output with a wrong access key.
-    private static String refused(Scenario story, Bucket bucket) {
+    private static String rejected(Scenario story, Bucket bucket) {
         try {
             return plugin(story, bucket, "wrong-key");
         } catch (IllegalStateException e) {

@@ -79,8 +79,8 @@ class CertManagerIT {
         }
         List<Secret> made = made(story);
         assertEquals(2, made.size(), "certificates that cert-manager made");
-        Path trusted = story.folder().resolve("trusted.pem");
-        Certificates.trust(trusted, authority(made.getFirst()));
+        Path trusted = story.directory().resolve("trusted.pem");
+        Certificates.trust(trusted, ca(made.getFirst()));
         var secure = new Clients.Options(Clients.SESSION_MILLIS, trusted);
         try (Clients clients = story.clients(ensemble, secure)) {
             Map<String, String> uids = ensemble.uids();
@@ -103,7 +103,7 @@ class CertManagerIT {
                 .toList();
     }
 
-    private static String authority(Secret secret) {
+    private static String ca(Secret secret) {
         String encoded = secret.getData().get("ca.crt");
         assertNotNull(encoded, "ca.crt");
         return new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);

@@ -164,16 +164,16 @@ class ChartsIT {
                 "ensemble          | name=Upper                | name",
                 "ensemble          | replicas=5                | replicas",
             })
-    void invalidValuesAreRefusedByName(String chart, String value, String named) {
-        Helm.Outcome refused = render(chart, "--set", value);
-        assertNotEquals(0, refused.code(), "refused");
-        assertTrue(refused.errors().contains(named), refused::errors);
+    void invalidValuesAreRejectedByName(String chart, String value, String named) {
+        Helm.Outcome rejected = render(chart, "--set", value);
+        assertNotEquals(0, rejected.code(), "refused");
+        assertTrue(rejected.errors().contains(named), rejected::errors);
     }
 
     @Test
-    void oldKubernetesIsRefused() {
-        Helm.Outcome refused = render("ensemble-operator", "--kube-version", "1.28.0");
-        assertNotEquals(0, refused.code(), "refused");
-        assertTrue(refused.errors().contains("1.29"), refused::errors);
+    void oldKubernetesIsRejected() {
+        Helm.Outcome rejected = render("ensemble-operator", "--kube-version", "1.28.0");
+        assertNotEquals(0, rejected.code(), "refused");
+        assertTrue(rejected.errors().contains("1.29"), rejected::errors);
     }
 }

@@ -60,7 +60,7 @@ class ConfigReloadIT {
             steps.superuser();
             clients.awaitProgress();
             assertEquals(uids, ensemble.uids(), "no member restarts");
-            steps.refusal();
+            steps.rejection();
             clients.awaitProgress();
             clients.finishAndCheck();
         }
@@ -91,7 +91,7 @@ class ConfigReloadIT {
 
         /// A value that servers would reject must not reach their configuration, so that a
         /// restarted member still starts.
-        void refusal() {
+        void rejection() {
             config("\"maxClientCnxns\":\"many\"");
             Await.until(
                     "the refusal in the status",

@@ -59,7 +59,7 @@ class DamagedDiskIT {
         /// directory.
         private void whileDown(String pod, String command) {
             String node = faults.node(pod);
-            String folder = faults.folder(pod);
+            String directory = faults.directory(pod);
             String uid = ensemble.uid(pod);
             // The next pod has to wait, since its volume is on this node.
             faults.cordon(node, true);
@@ -72,7 +72,10 @@ class DamagedDiskIT {
                         () -> uid.equals(ensemble.uids().get(pod)) ? "it is there" : "");
                 story.cluster()
                         .runOnNode(
-                                node, "sh", "-euc", "D='%s/data'; %s".formatted(folder, command));
+                                node,
+                                "sh",
+                                "-euc",
+                                "D='%s/data'; %s".formatted(directory, command));
             } finally {
                 faults.cordon(node, false);
             }
@@ -114,7 +117,7 @@ class DamagedDiskIT {
             whileDown(
                     pod,
                     "cp -p $D/identity $D/../kept; cat '%s/data/identity' > $D/identity"
-                            .formatted(faults.folder(other)));
+                            .formatted(faults.directory(other)));
             Await.until(
                     pod + " to be refused",
                     Scenario.TIMEOUT,

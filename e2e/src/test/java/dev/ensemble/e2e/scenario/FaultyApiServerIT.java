@@ -34,7 +34,7 @@ import java.util.TreeMap;
 class FaultyApiServerIT {
     private static final Duration LONG = Scenario.TIMEOUT.multipliedBy(3);
     private static final Faults LATE = new Faults(4, 0, 0, 1);
-    private static final Faults REFUSED = new Faults(0, 25, 0, 2);
+    private static final Faults REJECTED = new Faults(0, 25, 0, 2);
     private static final Faults ENDING = new Faults(0, 0, 4, 3);
 
     @Test
@@ -43,15 +43,15 @@ class FaultyApiServerIT {
         EnsembleView ensemble = story.orders(3);
         try (OperatorWithFaultyApi late = story.operatorWithFaultyApi("late", LATE)) {
             story.awaitHealthy(ensemble, 3);
-            Map<String, String> claims = claims(story);
+            Map<String, String> pvcs = pvcs(story);
             try (Clients clients = story.clients(ensemble);
                     var diary =
                             new PodHistory(story.client(), story.namespace(), ensemble.name())) {
                 var steps = new Steps(story, ensemble, clients, diary);
-                try (OperatorWithFaultyApi refused =
-                        story.operatorWithFaultyApi("refused", REFUSED)) {
+                try (OperatorWithFaultyApi rejected =
+                        story.operatorWithFaultyApi("refused", REJECTED)) {
                     steps.changes("by two operators at once, one late and one refused");
-                    assertTrue(count(refused.finish(), "refusals") > 0, "nothing was refused");
+                    assertTrue(count(rejected.finish(), "refusals") > 0, "nothing was refused");
                 }
                 assertTrue(count(late.finish(), "piecesOfWatches") > 0, "no event was delayed");
                 try (OperatorWithFaultyApi ending = story.operatorWithFaultyApi("ending", ENDING)) {
@@ -62,8 +62,8 @@ class FaultyApiServerIT {
                 }
                 clients.finishAndCheck();
             }
-            Map<String, String> now = claims(story);
-            claims.forEach((name, uid) -> assertEquals(uid, now.get(name), name));
+            Map<String, String> now = pvcs(story);
+            pvcs.forEach((name, uid) -> assertEquals(uid, now.get(name), name));
         }
         story.operator().install();
         story.assertHealthy(ensemble, 3, 0);
@@ -74,17 +74,17 @@ class FaultyApiServerIT {
     }
 
     /// Returns the uids of the PVCs by name.
-    private static Map<String, String> claims(Scenario story) {
-        Map<String, String> claims = new TreeMap<>();
-        for (PersistentVolumeClaim claim :
+    private static Map<String, String> pvcs(Scenario story) {
+        Map<String, String> pvcs = new TreeMap<>();
+        for (PersistentVolumeClaim pvc :
                 story.client()
                         .persistentVolumeClaims()
                         .inNamespace(story.namespace())
                         .list()
                         .getItems()) {
-            claims.put(claim.getMetadata().getName(), claim.getMetadata().getUid());
+            pvcs.put(pvc.getMetadata().getName(), pvc.getMetadata().getUid());
         }
-        return claims;
+        return pvcs;
     }
 
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients, PodHistory diary) {

@@ -64,7 +64,7 @@ class FullDiskIT {
                     String name = pod.getMetadata().getName();
                     disks.put(
                             name,
-                            new Disk(pod.getSpec().getNodeName(), story.faults().folder(name)));
+                            new Disk(pod.getSpec().getNodeName(), story.faults().directory(name)));
                 });
         var steps = new Steps(story, ensemble, disks);
         steps.ownFileSystems();
@@ -82,7 +82,7 @@ class FullDiskIT {
     }
 
     /// Location of a member's data.
-    private record Disk(String node, String folder) {}
+    private record Disk(String node, String directory) {}
 
     /// @param disks by pod name
     private record Steps(Scenario story, EnsembleView ensemble, Map<String, Disk> disks) {
@@ -92,7 +92,7 @@ class FullDiskIT {
                             disk.node(),
                             "sh",
                             "-euc",
-                            "F='%s'\n%s".formatted(disk.folder(), command));
+                            "F='%s'\n%s".formatted(disk.directory(), command));
         }
 
         private void sleep() {
@@ -161,8 +161,8 @@ class FullDiskIT {
                     "the leader to report no quorum with free space",
                     Scenario.TIMEOUT,
                     () -> warns(ensemble.leader(), "no quorum has space"));
-            String refused = create("/meanwhile");
-            assertTrue(refused.contains("Quota has exceeded"), refused);
+            String rejected = create("/meanwhile");
+            assertTrue(rejected.contains("Quota has exceeded"), rejected);
             String read = story.plugin("cli", ensemble.name(), "get", "/before");
             assertTrue(read.contains("here"), read);
             story.report().say("with all disks full a create is refused, and a read is answered");

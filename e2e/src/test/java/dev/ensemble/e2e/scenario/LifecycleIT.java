@@ -129,16 +129,16 @@ class LifecycleIT {
                               retention: {whenDeleted: Delete}
                             """);
             story.awaitHealthy(ensemble, 1);
-            assertEquals(1, claims("passing").size());
+            assertEquals(1, pvcs("passing").size());
             delete("passing");
             Await.until(
                     "its volumes gone",
                     Scenario.TIMEOUT,
-                    () -> claims("passing").isEmpty() ? "" : "they are there");
+                    () -> pvcs("passing").isEmpty() ? "" : "they are there");
             story.report().say("with whenDeleted: Delete the volumes went too");
         }
 
-        private List<PersistentVolumeClaim> claims(String ensemble) {
+        private List<PersistentVolumeClaim> pvcs(String ensemble) {
             return story
                     .client()
                     .persistentVolumeClaims()
@@ -152,10 +152,10 @@ class LifecycleIT {
 
         /// The PVCs of `orders` still exist. One of them gets the id of another ensemble.
         void foreignVolumes() {
-            assertEquals(3, claims("orders").size(), "volumes are kept");
+            assertEquals(3, pvcs("orders").size(), "volumes are kept");
             String id =
                     Objects.requireNonNull(
-                            claims("orders").getFirst().getMetadata().getAnnotations().get(ID));
+                            pvcs("orders").getFirst().getMetadata().getAnnotations().get(ID));
             mark("data-orders-1", "another-" + id);
             EnsembleView ensemble = story.apply("orders", SPEC);
             Await.until(
@@ -175,8 +175,8 @@ class LifecycleIT {
             goodbye(ensemble);
         }
 
-        private void mark(String claim, String id) {
-            story.kubectl("annotate", "--overwrite", "pvc", claim, ID + "=" + id);
+        private void mark(String pvc, String id) {
+            story.kubectl("annotate", "--overwrite", "pvc", pvc, ID + "=" + id);
         }
     }
 }

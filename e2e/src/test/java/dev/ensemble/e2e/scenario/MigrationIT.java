@@ -108,7 +108,7 @@ class MigrationIT {
     private static void createCertificate(Scenario story) throws IOException {
         String suffix = ".%s.svc.cluster.local".formatted(story.namespace());
         Map<String, String> signed =
-                new Certificates(story.folder().resolve("authority"))
+                new Certificates(story.directory().resolve("authority"))
                         .sign(
                                 "*.zookeeper-headless",
                                 "*.zookeeper-headless" + suffix,

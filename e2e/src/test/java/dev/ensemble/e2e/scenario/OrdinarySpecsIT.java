@@ -156,7 +156,7 @@ class OrdinarySpecsIT {
 
     /// The API server accepts this depth, and Jackson by default does not.
     private static void createDeeplyNested(Scenario story) throws IOException {
-        Path file = Files.createDirectories(story.folder()).resolve("deep.json");
+        Path file = Files.createDirectories(story.directory()).resolve("deep.json");
         Files.writeString(
                 file,
                 """

@@ -100,12 +100,12 @@ class RestoreInPlaceIT {
     }
 
     /// Returns the nodes that can mount a PVC's volume.
-    private static @Nullable VolumeNodeAffinity where(Scenario story, String claim) {
+    private static @Nullable VolumeNodeAffinity where(Scenario story, String pvc) {
         String volume =
                 story.client()
                         .persistentVolumeClaims()
                         .inNamespace(story.namespace())
-                        .withName(claim)
+                        .withName(pvc)
                         .require()
                         .getSpec()
                         .getVolumeName();

@@ -50,9 +50,9 @@ class ScalingIT {
 
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
         void evenNumber() {
-            IllegalStateException refusal =
+            IllegalStateException rejection =
                     assertThrows(IllegalStateException.class, () -> kubectlScale(4));
-            String said = String.valueOf(refusal.getMessage());
+            String said = String.valueOf(rejection.getMessage());
             assertTrue(said.contains("allowEvenReplicas"), said);
             assertEquals(3, ensemble.pods().size());
             story.report().say("kubectl scale --replicas=4 is refused: " + said);

@@ -48,7 +48,7 @@ class TlsIT {
     private static final int PLAIN_PORT = 2181;
     private static final int SECURE_PORT = 2281;
     private static final int PEER_PORT = 2888;
-    private static final String STRANGER = "stranger.example";
+    private static final String OUTSIDER = "stranger.example";
 
     /// The longer heartbeat timeout is for busy machines. The impostor uses the configuration of a
     /// real member but does not have its address, so members listen on all addresses.
@@ -67,15 +67,15 @@ class TlsIT {
         new Steps(
                         story,
                         new EnsembleView(story.client(), story.namespace(), NAME),
-                        new Certificates(story.folder().resolve("keys")))
+                        new Certificates(story.directory().resolve("keys")))
                 .tell();
     }
 
-    private record Steps(Scenario story, EnsembleView ensemble, Certificates authority) {
+    private record Steps(Scenario story, EnsembleView ensemble, Certificates ca) {
         void tell() throws IOException, GeneralSecurityException {
             Map<String, String> peers =
-                    authority.sign("*.%s-peers.%s.svc".formatted(NAME, story.namespace()));
-            Map<String, String> forClients = authority.sign(host());
+                    ca.sign("*.%s-peers.%s.svc".formatted(NAME, story.namespace()));
+            Map<String, String> forClients = ca.sign(host());
             secret("orders-peer", peers);
             secret("orders-client", forClients);
             story.apply(NAME, SPEC);
@@ -104,12 +104,12 @@ class TlsIT {
                         }
                     });
             story.report().say("a client spoke TLS and was answered");
-            clientsRefused(forClients);
-            membersRefused(peers);
-            impostorRefused();
+            clientsRejected(forClients);
+            membersRejected(peers);
+            impostorRejected();
             Path trusted =
                     Files.write(
-                            story.folder().resolve("trusted.pem"),
+                            story.directory().resolve("trusted.pem"),
                             Base64.getDecoder()
                                     .decode(Objects.requireNonNull(forClients.get("ca.crt"))));
             try (Clients clients =
@@ -126,8 +126,8 @@ class TlsIT {
 
         /// Returns a certificate for this name from another CA with the same name as the trusted
         /// one.
-        private Map<String, String> otherAuthority(String name) throws IOException {
-            return new Certificates(story.folder().resolve("others")).sign(name);
+        private Map<String, String> otherCa(String name) throws IOException {
+            return new Certificates(story.directory().resolve("others")).sign(name);
         }
 
         private TlsProbe caller(Map<String, String> trusted, @Nullable Map<String, String> own) {
@@ -150,8 +150,8 @@ class TlsIT {
                     () -> greets(caller, port) ? "" : "it is not");
         }
 
-        private void clientsRefused(Map<String, String> forClients) throws IOException {
-            Map<String, String> others = otherAuthority(host());
+        private void clientsRejected(Map<String, String> forClients) throws IOException {
+            Map<String, String> others = otherCa(host());
             assertThrows(
                     SSLException.class,
                     () -> shown(others),
@@ -167,9 +167,9 @@ class TlsIT {
                     .say("clients refused: with a foreign certificate, and without TLS at all");
         }
 
-        private void membersRefused(Map<String, String> peers) throws IOException {
+        private void membersRejected(Map<String, String> peers) throws IOException {
             Map<String, String> others =
-                    otherAuthority("*.%s-peers.%s.svc".formatted(NAME, story.namespace()));
+                    otherCa("*.%s-peers.%s.svc".formatted(NAME, story.namespace()));
             greeted(caller(peers, peers), PEER_PORT);
             assertFalse(greets(caller(peers, others), PEER_PORT), "a foreign certificate");
             assertFalse(greets(caller(peers, null), PEER_PORT), "no certificate");
@@ -183,8 +183,8 @@ class TlsIT {
 
         /// Starts a pod with the image, configuration and trusted CA of a member, but with a
         /// certificate for another name.
-        private void impostorRefused() {
-            secret("impostor", authority.sign(STRANGER));
+        private void impostorRejected() {
+            secret("impostor", ca.sign(OUTSIDER));
             Pod member =
                     story.client()
                             .pods()
@@ -218,11 +218,11 @@ class TlsIT {
                                     .withSpec(spec)
                                     .build())
                     .create();
-            refused("member 2 is linked with another disk");
+            rejected("member 2 is linked with another disk");
             // While the real member is down, only the certificate shows that the other pod is not a
             // member.
             story.faults().deleteAtOnce(NAME + "-1");
-            refused("the certificate of member 2 is for " + STRANGER);
+            rejected("the certificate of member 2 is for " + OUTSIDER);
             story.client()
                     .pods()
                     .inNamespace(story.namespace())
@@ -238,7 +238,7 @@ class TlsIT {
         }
 
         /// Waits until the impostor logs why the others reject it.
-        private void refused(String why) {
+        private void rejected(String why) {
             Await.until(
                     "the false member to log: " + why,
                     Scenario.TIMEOUT,
@@ -250,11 +250,9 @@ class TlsIT {
 
         private void renew(X509Certificate first, Clients clients) {
             Map<String, String> uids = ensemble.uids();
-            Map<String, String> next = authority.sign(host());
+            Map<String, String> next = ca.sign(host());
             secret("orders-client", next);
-            secret(
-                    "orders-peer",
-                    authority.sign("*.%s-peers.%s.svc".formatted(NAME, story.namespace())));
+            secret("orders-peer", ca.sign("*.%s-peers.%s.svc".formatted(NAME, story.namespace())));
             Duration took =
                     Await.until(
                             "the renewed certificate",

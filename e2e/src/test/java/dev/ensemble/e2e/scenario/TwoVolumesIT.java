@@ -63,25 +63,25 @@ class TwoVolumesIT {
                             .filter(each -> !each.equals(leader))
                             .findFirst()
                             .orElseThrow();
-            String claim = template + "-" + pod;
+            String pvc = template + "-" + pod;
             String incarnation = incarnation(pod);
             String uid = ensemble.uid(pod);
-            var claims = story.client().persistentVolumeClaims().inNamespace(story.namespace());
-            String volume = claims.withName(claim).require().getMetadata().getUid();
-            claims.withName(claim).delete();
+            var pvcs = story.client().persistentVolumeClaims().inNamespace(story.namespace());
+            String volume = pvcs.withName(pvc).require().getMetadata().getUid();
+            pvcs.withName(pvc).delete();
             story.faults().delete(pod);
             Await.until(
                     pod + " with another volume",
                     Scenario.TIMEOUT,
                     () -> {
-                        var now = claims.withName(claim).get();
+                        var now = pvcs.withName(pvc).get();
                         boolean another = now != null && !now.getMetadata().getUid().equals(volume);
                         return another && !uid.equals(ensemble.uids().get(pod)) ? "" : "not yet";
                     });
             Duration took = story.awaitHealthy(ensemble, MEMBERS);
             clients.awaitProgress();
             assertNotEquals(incarnation, incarnation(pod), "the member has a new incarnation");
-            story.report().say("%s lost, healthy after %s".formatted(claim, Report.seconds(took)));
+            story.report().say("%s lost, healthy after %s".formatted(pvc, Report.seconds(took)));
         }
 
         private String incarnation(String pod) {

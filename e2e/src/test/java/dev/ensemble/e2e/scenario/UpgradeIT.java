@@ -198,7 +198,7 @@ class UpgradeIT {
         /// A requested restart upgrades members whose spec names no version to the new server.
         void upgradeWithTls() {
             EnsembleView ensemble = view("secure");
-            Path trusted = story.folder().resolve("trusted.pem");
+            Path trusted = story.directory().resolve("trusted.pem");
             Certificates.trust(
                     trusted,
                     story.kubectl(

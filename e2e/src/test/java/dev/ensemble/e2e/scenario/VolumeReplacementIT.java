@@ -52,18 +52,18 @@ class VolumeReplacementIT {
     private static void replaceOnRequest(Scenario story, EnsembleView ensemble) {
         Map<String, String> before = ensemble.uids();
         String leader = ensemble.leader();
-        var claim =
+        var pvc =
                 story.client()
                         .persistentVolumeClaims()
                         .inNamespace(story.namespace())
                         .withName("data-" + leader);
-        String uid = claim.require().getMetadata().getUid();
+        String uid = pvc.require().getMetadata().getUid();
         story.kubectl("annotate", "pvc", "data-" + leader, "ensemble.dev/replace=true");
         Await.until(
                 "a new PVC for " + leader,
                 Scenario.TIMEOUT,
                 () -> {
-                    PersistentVolumeClaim now = claim.get();
+                    PersistentVolumeClaim now = pvc.get();
                     return now != null && !uid.equals(now.getMetadata().getUid()) ? "" : "not yet";
                 });
         story.report()
@@ -72,7 +72,7 @@ class VolumeReplacementIT {
                                 + Report.seconds(story.awaitHealthy(ensemble, MEMBERS)));
         assertEquals(
                 MEMBERS - 1, ensemble.unchangedPods(before).size(), "no other member restarts");
-        assertEquals("shop", claim.require().getMetadata().getLabels().get("cost-center"));
+        assertEquals("shop", pvc.require().getMetadata().getLabels().get("cost-center"));
     }
 
     private static void shrink(Scenario story, EnsembleView ensemble) {

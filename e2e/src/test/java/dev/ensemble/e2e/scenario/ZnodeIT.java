@@ -64,8 +64,8 @@ class ZnodeIT {
             assertTrue(answer.contains("Insufficient permission"), answer);
         }
         run(story, search, "create /second x");
-        String refused = run(story, search, "create /third x");
-        assertTrue(refused.toLowerCase(java.util.Locale.ROOT).contains("quota"), refused);
+        String rejected = run(story, search, "create /third x");
+        assertTrue(rejected.toLowerCase(java.util.Locale.ROOT).contains("quota"), rejected);
         story.report().say("two applications do not see each other, and have a quota");
 
         replacePassword(story, search);

@@ -116,9 +116,9 @@ class ZooKeeperImportIT {
     /// Writes to a real ZooKeeper server, and stops it.
     ///
     /// @param session the session to resume; 0 for a new one
-    private static Session write(Path folder, long session, byte[] password, int count)
+    private static Session write(Path directory, long session, byte[] password, int count)
             throws Exception {
-        var server = new ZooKeeperServer(folder.toFile(), folder.toFile(), 30_000);
+        var server = new ZooKeeperServer(directory.toFile(), directory.toFile(), 30_000);
         var connections =
                 ServerCnxnFactory.createFactory(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
@@ -152,13 +152,13 @@ class ZooKeeperImportIT {
     }
 
     /// Directory of a server's volume on a node.
-    private record Volume(String node, String folder) {}
+    private record Volume(String node, String directory) {}
 
     private static List<Volume> volumes(Scenario story) {
         var found = new ArrayList<Volume>();
         for (int i = 0; i < SERVERS; i++) {
             String pod = "zookeeper-" + i;
-            found.add(new Volume(story.faults().node(pod), story.faults().folder(pod)));
+            found.add(new Volume(story.faults().node(pod), story.faults().directory(pod)));
         }
         return found;
     }
@@ -170,7 +170,7 @@ class ZooKeeperImportIT {
                         "sh",
                         "-euc",
                         "cp -r '%s' '%s/data'; chown -R 1001:1001 '%s/data'"
-                                .formatted(data, to.folder(), to.folder()));
+                                .formatted(data, to.directory(), to.directory()));
     }
 
     /// Returns names, owners, permissions, times and contents of all files.
@@ -181,18 +181,18 @@ class ZooKeeperImportIT {
                         "sh",
                         "-euc",
                         "cd '%s'; ls -lnR --time-style=full-iso; find . -type f -exec cksum {} +"
-                                .formatted(volume.folder()));
+                                .formatted(volume.directory()));
     }
 
     @Test
-    void ensembleBeginsWithTheDataOfZooKeeper(Scenario story, @TempDir Path folder)
+    void ensembleBeginsWithTheDataOfZooKeeper(Scenario story, @TempDir Path directory)
             throws Exception {
         story.cluster().requireLocalFiles();
         story.applyYaml(STATEFUL_SET.replace("VERSION", story.settings().version()));
         story.kubectl("rollout", "status", "statefulset/zookeeper", Scenario.TIMEOUT_OPTION);
         List<Volume> volumes = volumes(story);
 
-        Path data = Files.createDirectory(folder.resolve("zookeeper"));
+        Path data = Files.createDirectory(directory.resolve("zookeeper"));
         Session session = write(data, 0, new byte[0], 20);
         for (int i = 0; i < SERVERS; i++) {
             if (i != NEWEST) {
@@ -237,15 +237,16 @@ class ZooKeeperImportIT {
     /// Imports data directories that were copied manually from hosts. The second server has a later
     /// snapshot.
     @Test
-    void ensembleBeginsWithCopiesInABucket(Scenario story, @TempDir Path folder) throws Exception {
+    void ensembleBeginsWithCopiesInABucket(Scenario story, @TempDir Path directory)
+            throws Exception {
         story.cluster().requireLocalFiles();
-        Path data = Files.createDirectory(folder.resolve("zookeeper"));
-        Path copies = folder.resolve("store/" + Bucket.NAME + "/old");
+        Path data = Files.createDirectory(directory.resolve("zookeeper"));
+        Path copies = directory.resolve("store/" + Bucket.NAME + "/old");
         Session session = write(data, 0, new byte[0], 20);
         copy(data, copies.resolve("zk-1"));
         session = write(data, session.id(), session.password(), 10);
         copy(data, copies.resolve("zk-2"));
-        try (Bucket bucket = story.bucket(folder.resolve("store"))) {
+        try (Bucket bucket = story.bucket(directory.resolve("store"))) {
             EnsembleView orders =
                     story.apply(
                             "orders",
@@ -285,7 +286,7 @@ class ZooKeeperImportIT {
 
     private static String visit(Scenario story, EnsembleView ensemble, Session session)
             throws IOException {
-        Path output = story.folder().resolve("znodes.txt");
+        Path output = story.directory().resolve("znodes.txt");
         try (var program =
                 story.cluster()
                         .start(

@@ -68,8 +68,8 @@ public final class CertificateIssuer {
     /// Returns a new, self-signed CA.
     ///
     /// @param name name of the ensemble, for display. A random number in the subject distinguishes
-    ///     two CAs of one ensemble
-    public CertificateAndKey authority(String name, Instant now, Duration life) {
+    ///   two CAs of one ensemble
+    public CertificateAndKey ca(String name, Instant now, Duration life) {
         BigInteger serial = serial();
         String number = serial.toString(36).substring(0, 12);
         X500Name subject = subject(commonName(name) + " authority " + number);
@@ -78,12 +78,12 @@ public final class CertificateIssuer {
 
     /// Returns a certificate with these subject alternative names, signed by a CA.
     public CertificateAndKey leaf(
-            CertificateAndKey authority,
+            CertificateAndKey ca,
             String commonName,
             List<String> names,
             Instant now,
             Duration life) {
-        return make(subject(commonName), authority, serial(), names, now, life);
+        return make(subject(commonName), ca, serial(), names, now, life);
     }
 
     /// Turns any text into a common name, well below the limit of 64 characters.
@@ -102,7 +102,7 @@ public final class CertificateIssuer {
 
     private CertificateAndKey make(
             X500Name subject,
-            @Nullable CertificateAndKey authority,
+            @Nullable CertificateAndKey ca,
             BigInteger serial,
             List<String> names,
             Instant now,
@@ -111,14 +111,13 @@ public final class CertificateIssuer {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"), random);
             KeyPair keys = generator.generateKeyPair();
-            X509Certificate authorityCertificate =
-                    authority == null ? null : certificate(authority);
-            PrivateKey signer = authority == null ? keys.getPrivate() : key(authority);
+            X509Certificate caCertificate = ca == null ? null : certificate(ca);
+            PrivateKey signer = ca == null ? keys.getPrivate() : key(ca);
             X500Name issuer =
-                    authorityCertificate == null
+                    caCertificate == null
                             ? subject
                             : X500Name.getInstance(
-                                    authorityCertificate.getSubjectX500Principal().getEncoded());
+                                    caCertificate.getSubjectX500Principal().getEncoded());
             var extensions = new JcaX509ExtensionUtils();
             var builder =
                     new JcaX509v3CertificateBuilder(
@@ -129,14 +128,12 @@ public final class CertificateIssuer {
                             subject,
                             keys.getPublic());
             builder.addExtension(
-                    Extension.basicConstraints,
-                    true,
-                    new BasicConstraints(authorityCertificate == null));
+                    Extension.basicConstraints, true, new BasicConstraints(caCertificate == null));
             builder.addExtension(
                     Extension.subjectKeyIdentifier,
                     false,
                     extensions.createSubjectKeyIdentifier(keys.getPublic()));
-            if (authorityCertificate == null) {
+            if (caCertificate == null) {
                 builder.addExtension(
                         Extension.keyUsage,
                         true,
@@ -145,7 +142,7 @@ public final class CertificateIssuer {
                 builder.addExtension(
                         Extension.authorityKeyIdentifier,
                         false,
-                        extensions.createAuthorityKeyIdentifier(authorityCertificate));
+                        extensions.createAuthorityKeyIdentifier(caCertificate));
                 builder.addExtension(
                         Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
                 builder.addExtension(

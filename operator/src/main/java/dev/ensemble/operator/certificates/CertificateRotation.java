@@ -25,10 +25,10 @@ import java.util.TreeMap;
 /// So two members always accept each other's certificates, whichever of them has loaded the newest
 /// files.
 public final class CertificateRotation {
-    static final Duration AUTHORITY_LIFE = Duration.ofDays(5 * 365L);
+    static final Duration CA_LIFE = Duration.ofDays(5 * 365L);
 
     /// Rotate a CA this long before it expires.
-    static final Duration RENEW_AUTHORITY_BEFORE = Duration.ofDays(365);
+    static final Duration RENEW_CA_BEFORE = Duration.ofDays(365);
 
     static final Duration LEAF_LIFE = Duration.ofDays(90);
 
@@ -46,9 +46,9 @@ public final class CertificateRotation {
     /// @param certificateNames subject alternative names of each certificate, sorted, by file name
     /// @param rotationRequest a change of this value requests a new CA; empty for no request
     /// @param overlap time between the creation of a new CA and its first signature. Clients need
-    ///     it to pick up the CA, since they do not report which CAs they trust
+    ///   it to pick up the CA, since they do not report which CAs they trust
     /// @param passwords password of each private key, by file name; a key without one is not
-    ///     encrypted
+    ///   encrypted
     /// @param commonName common name of all certificates; null to derive one from name and file
     public record Requirements(
             String name,
@@ -62,7 +62,7 @@ public final class CertificateRotation {
     ///
     /// @param complete whether all members that run or should run have reported
     /// @param inUse fingerprints of the certificates in use, one for each member and kind of
-    ///     connection
+    ///   connection
     /// @param trusted fingerprints of the trusted CAs, one set for each member
     public record LoadedCertificates(
             boolean complete, List<String> inUse, List<Set<String>> trusted) {
@@ -75,9 +75,9 @@ public final class CertificateRotation {
     ///
     /// @param change human-readable description of the change; null if nothing changes
     /// @param waitingFor what must become true before the next step of a rotation; null if none is
-    ///     in progress
+    ///   in progress
     /// @param waitsForMembers whether that is an action of the members, and not only the passing of
-    ///     time
+    ///   time
     public record Decision(
             TlsSecrets secrets,
             @Nullable String change,
@@ -102,16 +102,16 @@ public final class CertificateRotation {
     private Decision next(TlsSecrets secrets, LoadedCertificates loaded) {
         List<String> changes = new ArrayList<>();
         String[] waiting = {null};
-        TlsSecrets rotated = rotateAuthority(secrets, loaded, changes, waiting);
+        TlsSecrets rotated = rotateCa(secrets, loaded, changes, waiting);
         TlsSecrets signed = signMissing(rotated, changes);
         TlsSecrets complete =
                 new TlsSecrets(
                         signed.signingCertificate(),
                         signed.signingKey(),
-                        signed.nextAuthority(),
-                        signed.previousAuthorities(),
+                        signed.nextCa(),
+                        signed.previousCas(),
                         signed.rotationRequest(),
-                        signed.allAuthorities(),
+                        signed.allCas(),
                         signed.certificates());
         String change =
                 changes.isEmpty()
@@ -120,11 +120,10 @@ public final class CertificateRotation {
         return new Decision(complete, change, waiting[0], waiting[0] != null && !waitsForClients);
     }
 
-    private TlsSecrets rotateAuthority(
+    private TlsSecrets rotateCa(
             TlsSecrets secrets, LoadedCertificates loaded, List<String> changes, String[] waiting) {
         if (secrets.signingCertificate() == null) {
-            CertificateIssuer.CertificateAndKey created =
-                    issuer.authority(required.name(), now, AUTHORITY_LIFE);
+            CertificateIssuer.CertificateAndKey created = issuer.ca(required.name(), now, CA_LIFE);
             changes.add("Created a certificate authority");
             List<String> trusted = splitBundle(secrets.trustBundle());
             return trusted.isEmpty()
@@ -145,9 +144,9 @@ public final class CertificateRotation {
                             String.join("", trusted.subList(1, trusted.size())),
                             required.rotationRequest());
         }
-        CertificateIssuer.CertificateAndKey nextAuthority = secrets.nextAuthority();
-        if (nextAuthority != null) {
-            String wait = awaitTrust(nextAuthority, loaded);
+        CertificateIssuer.CertificateAndKey nextCa = secrets.nextCa();
+        if (nextCa != null) {
+            String wait = awaitTrust(nextCa, loaded);
             if (wait != null) {
                 waiting[0] = wait;
                 return secrets;
@@ -155,13 +154,13 @@ public final class CertificateRotation {
             changes.add("The new certificate authority signs from now on: every member trusts it");
             return with(
                     secrets,
-                    nextAuthority.certificate(),
-                    nextAuthority.key(),
+                    nextCa.certificate(),
+                    nextCa.key(),
                     null,
-                    secrets.signingCertificate() + secrets.previousAuthorities(),
+                    secrets.signingCertificate() + secrets.previousCas(),
                     secrets.rotationRequest());
         }
-        if (!secrets.previousAuthorities().isEmpty()) {
+        if (!secrets.previousCas().isEmpty()) {
             String wait = awaitUse(secrets, loaded);
             if (wait != null) {
                 waiting[0] = wait;
@@ -181,12 +180,11 @@ public final class CertificateRotation {
                         && !required.rotationRequest().equals(secrets.rotationRequest());
         if (requested
                 || secrets.signingKey() == null
-                || endsWithin(secrets.signingCertificate(), RENEW_AUTHORITY_BEFORE)) {
+                || endsWithin(secrets.signingCertificate(), RENEW_CA_BEFORE)) {
             changes.add(
                     "Created a new certificate authority, which members trust in"
                             + " addition to the current one");
-            CertificateIssuer.CertificateAndKey created =
-                    issuer.authority(required.name(), now, AUTHORITY_LIFE);
+            CertificateIssuer.CertificateAndKey created = issuer.ca(required.name(), now, CA_LIFE);
             return with(
                     secrets,
                     secrets.signingCertificate(),
@@ -199,8 +197,8 @@ public final class CertificateRotation {
     }
 
     private @Nullable String awaitTrust(
-            CertificateIssuer.CertificateAndKey nextAuthority, LoadedCertificates loaded) {
-        CertificateInfo certificate = CertificateInfo.all(nextAuthority.certificate()).getFirst();
+            CertificateIssuer.CertificateAndKey nextCa, LoadedCertificates loaded) {
+        CertificateInfo certificate = CertificateInfo.all(nextCa.certificate()).getFirst();
         if (!loaded.complete()
                 || !loaded.trusted().stream()
                         .allMatch(each -> each.contains(certificate.fingerprint()))) {
@@ -233,14 +231,14 @@ public final class CertificateRotation {
             TlsSecrets secrets,
             @Nullable String signingCertificate,
             @Nullable String signingKey,
-            CertificateIssuer.@Nullable CertificateAndKey nextAuthority,
-            String previousAuthorities,
+            CertificateIssuer.@Nullable CertificateAndKey nextCa,
+            String previousCas,
             String rotationRequest) {
         return new TlsSecrets(
                 signingCertificate,
                 signingKey,
-                nextAuthority,
-                previousAuthorities,
+                nextCa,
+                previousCas,
                 rotationRequest,
                 secrets.trustBundle(),
                 secrets.certificates());
@@ -282,8 +280,8 @@ public final class CertificateRotation {
         return new TlsSecrets(
                 secrets.signingCertificate(),
                 secrets.signingKey(),
-                secrets.nextAuthority(),
-                secrets.previousAuthorities(),
+                secrets.nextCa(),
+                secrets.previousCas(),
                 secrets.rotationRequest(),
                 secrets.trustBundle(),
                 certificates);
@@ -295,9 +293,9 @@ public final class CertificateRotation {
             String commonName,
             List<String> names) {
         List<CertificateInfo> existing = CertificateInfo.all(leaf);
-        String authorityName = CertificateInfo.all(signer.certificate()).getFirst().subject();
+        String caName = CertificateInfo.all(signer.certificate()).getFirst().subject();
         return !existing.isEmpty()
-                && Objects.equals(existing.getFirst().issuer(), authorityName)
+                && Objects.equals(existing.getFirst().issuer(), caName)
                 && existing.getFirst().has(commonName, names)
                 && !endsWithin(leaf, RENEW_LEAF_BEFORE);
     }

@@ -33,7 +33,7 @@ public final class KeyPasswords {
     /// Returns the passwords from a stored seed, or from a new one.
     ///
     /// @param stored the seed in each Secret, first the one that the pods mount; null where there
-    ///     is none
+    ///   is none
     public static KeyPasswords of(@Nullable String... stored) {
         for (String each : stored) {
             if (each != null && !each.isEmpty()) {
@@ -74,8 +74,8 @@ public final class KeyPasswords {
     }
 
     /// Returns the entries of the CA's Secret, with the seed added.
-    public Map<String, String> addTo(Map<String, String> authority) {
-        Map<String, String> entries = new TreeMap<>(authority);
+    public Map<String, String> addTo(Map<String, String> ca) {
+        Map<String, String> entries = new TreeMap<>(ca);
         entries.put(SEED, seed);
         return entries;
     }

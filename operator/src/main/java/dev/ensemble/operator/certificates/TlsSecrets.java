@@ -13,19 +13,19 @@ import java.util.TreeMap;
 ///
 /// @param signingCertificate certificate of the signing CA; null before there is one
 /// @param signingKey private key of that CA; null if it is lost. The CA is then still trusted, but
-///     cannot sign
-/// @param nextAuthority CA that will sign once all members trust it; null if none is prepared
-/// @param previousAuthorities PEM certificates of earlier CAs that are still trusted; empty if
-///     there are none
-/// @param rotationRequest value of `spec.tls.authority.rotatedAt` that was last acted on; empty if
-///     there was none
+///   cannot sign
+/// @param nextCa CA that will sign once all members trust it; null if none is prepared
+/// @param previousCas PEM certificates of earlier CAs that are still trusted; empty if there are
+///   none
+/// @param rotationRequest value of `spec.tls.ca.rotatedAt` that was last acted on; empty if there
+///   was none
 /// @param trustBundle PEM certificates of the CAs that the members trust, as stored in their Secret
 /// @param certificates each member's certificate with its private key, by file name
 public record TlsSecrets(
         @Nullable String signingCertificate,
         @Nullable String signingKey,
-        @Nullable CertificateAndKey nextAuthority,
-        String previousAuthorities,
+        @Nullable CertificateAndKey nextCa,
+        String previousCas,
         String rotationRequest,
         String trustBundle,
         Map<String, String> certificates) {
@@ -45,31 +45,31 @@ public record TlsSecrets(
 
     /// Returns the content of the two Secrets.
     ///
-    /// @param authority entries of the CA's Secret; empty if there is none
+    /// @param ca entries of the CA's Secret; empty if there is none
     /// @param members entries of the members' Secret; empty if there is none
-    public static TlsSecrets of(Map<String, String> authority, Map<String, String> members) {
+    public static TlsSecrets of(Map<String, String> ca, Map<String, String> members) {
         Map<String, String> leaves = new TreeMap<>(members);
         String bundle = leaves.remove(TRUSTED);
-        String next = authority.get(NEXT);
-        String nextKey = authority.get(NEXT_KEY);
+        String next = ca.get(NEXT);
+        String nextKey = ca.get(NEXT_KEY);
         return new TlsSecrets(
-                authority.get(CURRENT),
-                authority.get(CURRENT_KEY),
+                ca.get(CURRENT),
+                ca.get(CURRENT_KEY),
                 next == null || nextKey == null ? null : new CertificateAndKey(next, nextKey),
-                authority.getOrDefault(PREVIOUS, ""),
-                authority.getOrDefault(ROTATED_AT, ""),
+                ca.getOrDefault(PREVIOUS, ""),
+                ca.getOrDefault(ROTATED_AT, ""),
                 bundle == null ? "" : bundle,
                 leaves);
     }
 
     /// Returns the entries of the CA's Secret.
-    public Map<String, String> authorityEntries() {
+    public Map<String, String> caEntries() {
         Map<String, String> entries = new TreeMap<>();
         put(entries, CURRENT, signingCertificate);
         put(entries, CURRENT_KEY, signingKey);
-        put(entries, NEXT, nextAuthority == null ? null : nextAuthority.certificate());
-        put(entries, NEXT_KEY, nextAuthority == null ? null : nextAuthority.key());
-        put(entries, PREVIOUS, previousAuthorities.isEmpty() ? null : previousAuthorities);
+        put(entries, NEXT, nextCa == null ? null : nextCa.certificate());
+        put(entries, NEXT_KEY, nextCa == null ? null : nextCa.key());
+        put(entries, PREVIOUS, previousCas.isEmpty() ? null : previousCas);
         put(entries, ROTATED_AT, rotationRequest.isEmpty() ? null : rotationRequest);
         return entries;
     }
@@ -88,10 +88,10 @@ public record TlsSecrets(
     }
 
     /// Returns all CAs that members must trust: the current, the next and the previous ones.
-    String allAuthorities() {
+    String allCas() {
         return (signingCertificate == null ? "" : signingCertificate)
-                + (nextAuthority == null ? "" : nextAuthority.certificate())
-                + previousAuthorities;
+                + (nextCa == null ? "" : nextCa.certificate())
+                + previousCas;
     }
 
     /// Returns the CA that can sign; null if its key is lost.

@@ -7,9 +7,9 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.plan.RecoveryDecision;
-import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.EnsembleObjects;
 import dev.ensemble.operator.resources.PodDefaults;
+import dev.ensemble.operator.resources.PvcTemplate;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.StatefulSets;
 
@@ -44,13 +44,13 @@ import java.util.stream.Stream;
 /// @param members StatefulSet of the voters
 /// @param observers StatefulSet of the observers
 /// @param pods pods of voters and observers by name
-/// @param claims PVCs of voters and observers by name
+/// @param pvcs PVCs of voters and observers by name
 public record ClusterSnapshot(
         @Nullable StatefulSet members,
         @Nullable StatefulSet observers,
         @Nullable ConfigMap config,
         Map<String, Pod> pods,
-        Map<String, PersistentVolumeClaim> claims) {
+        Map<String, PersistentVolumeClaim> pvcs) {
 
     /// A cluster without any object of the ensemble.
     public static final ClusterSnapshot EMPTY =
@@ -66,8 +66,8 @@ public record ClusterSnapshot(
                                 .withLabels(selector)
                                 .list()
                                 .getItems());
-        Map<String, PersistentVolumeClaim> claims =
-                memberClaims(
+        Map<String, PersistentVolumeClaim> pvcs =
+                memberPvcs(
                         name,
                         client.persistentVolumeClaims()
                                 .inNamespace(namespace)
@@ -85,7 +85,7 @@ public record ClusterSnapshot(
                 belongsTo(observers, name) ? observers : null,
                 client.configMaps().inNamespace(namespace).withName(Labels.config(name)).get(),
                 pods,
-                claims);
+                pvcs);
     }
 
     /// Returns the objects of an ensemble in the informers' caches.
@@ -96,7 +96,7 @@ public record ClusterSnapshot(
                 belongsTo(observers, name) ? observers : null,
                 named(caches.objects(ConfigMap.class), Labels.config(name)),
                 memberPods(name, caches.objects(Pod.class)),
-                memberClaims(name, caches.objects(PersistentVolumeClaim.class)));
+                memberPvcs(name, caches.objects(PersistentVolumeClaim.class)));
     }
 
     /// Another workload may have the same labels. Its pods must be neither awaited nor deleted.
@@ -110,11 +110,11 @@ public record ClusterSnapshot(
     }
 
     /// A copy of a member's PVC under another name may have the same labels and annotations.
-    private static Map<String, PersistentVolumeClaim> memberClaims(
+    private static Map<String, PersistentVolumeClaim> memberPvcs(
             String name, Collection<PersistentVolumeClaim> labelled) {
-        Map<String, PersistentVolumeClaim> claims = byName(labelled);
-        claims.keySet().removeIf(each -> !Labels.isMemberClaim(name, each));
-        return claims;
+        Map<String, PersistentVolumeClaim> pvcs = byName(labelled);
+        pvcs.keySet().removeIf(each -> !Labels.isMemberClaim(name, each));
+        return pvcs;
     }
 
     private static <T extends HasMetadata> @Nullable T named(Set<T> objects, String name) {
@@ -143,7 +143,7 @@ public record ClusterSnapshot(
     /// the resource's uid. More than one id means that PVCs of different ensembles were mixed up.
     public List<String> ensembleIds(Ensemble resource) {
         TreeSet<String> ids = new TreeSet<>();
-        claims.values().forEach(claim -> addIfPresent(ids, annotation(claim, Labels.ENSEMBLE_ID)));
+        pvcs.values().forEach(pvc -> addIfPresent(ids, annotation(pvc, Labels.ENSEMBLE_ID)));
         if (ids.isEmpty()) {
             addIfPresent(ids, annotation(members, Labels.ENSEMBLE_ID));
         }
@@ -170,8 +170,8 @@ public record ClusterSnapshot(
                                 status == null ? "" : orEmpty(status.bootstrapped()),
                                 orEmpty(annotation(members, Labels.BOOTSTRAPPED)),
                                 orEmpty(annotation(config, Labels.BOOTSTRAPPED))),
-                        claims.values().stream()
-                                .map(claim -> orEmpty(annotation(claim, Labels.BOOTSTRAPPED))))
+                        pvcs.values().stream()
+                                .map(pvc -> orEmpty(annotation(pvc, Labels.BOOTSTRAPPED))))
                 .filter(each -> !each.isEmpty())
                 .findFirst()
                 .orElse(null);
@@ -184,8 +184,8 @@ public record ClusterSnapshot(
                         Stream.of(
                                 orEmpty(annotation(members, Labels.RECOVERY)),
                                 orEmpty(annotation(config, Labels.RECOVERY))),
-                        claims.values().stream()
-                                .map(claim -> orEmpty(annotation(claim, Labels.RECOVERY))))
+                        pvcs.values().stream()
+                                .map(pvc -> orEmpty(annotation(pvc, Labels.RECOVERY))))
                 .filter(each -> !each.isEmpty())
                 .max(Comparator.naturalOrder()) // The record begins with its time.
                 .orElse(null);
@@ -194,8 +194,8 @@ public record ClusterSnapshot(
     /// Returns the restore that is in progress, during which no member may run; null if there is
     /// none.
     public @Nullable String restoreInProgress() {
-        return claims.values().stream()
-                .map(claim -> orEmpty(annotation(claim, Labels.RESTORING)))
+        return pvcs.values().stream()
+                .map(pvc -> orEmpty(annotation(pvc, Labels.RESTORING)))
                 .filter(each -> !each.isEmpty())
                 .max(Comparator.naturalOrder())
                 .orElse(null);
@@ -215,7 +215,7 @@ public record ClusterSnapshot(
                         ensembleIds(resource).getFirst(),
                         bootstrapped,
                         recordedSize(name, spec.replicas()),
-                        ClaimTemplate.of(spec),
+                        PvcTemplate.of(spec),
                         defaults.withPodDefaults(podDefaults(spec, defaults.podDefaults())));
         RenderContext.ObserverSet recorded = recordedObservers(spec);
         return recorded == null ? context : context.withObservers(recorded.size());
@@ -362,16 +362,16 @@ public record ClusterSnapshot(
         if (members != null && members.getSpec().getReplicas() > 0) {
             return members.getSpec().getReplicas();
         }
-        return claims.values().stream()
+        return pvcs.values().stream()
                 .filter(each -> annotation(each, Labels.BOOTSTRAPPED) != null)
                 .mapToInt(each -> Labels.ordinal(name, each.getMetadata().getName()) + 1)
                 .reduce(replicas, Math::max);
     }
 
     /// Returns the existing PVCs of one member.
-    public List<PersistentVolumeClaim> claims(String name, int ordinal) {
+    public List<PersistentVolumeClaim> pvcs(String name, int ordinal) {
         return Arrays.stream(VolumeKind.values())
-                .map(each -> claims.get(each.claim(name, ordinal)))
+                .map(each -> pvcs.get(each.claim(name, ordinal)))
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -382,23 +382,23 @@ public record ClusterSnapshot(
     ///
     /// @return the problem; null if the layouts agree or there is no data
     public @Nullable String storageLayoutProblem(EnsembleSpec.Storage storage) {
-        Set<VolumeKind> templates = ClaimTemplate.in(members).keySet();
+        Set<VolumeKind> templates = PvcTemplate.in(members).keySet();
         if (storage.type() == EnsembleSpec.StorageType.Ephemeral) {
-            return templates.isEmpty() && claims.isEmpty()
+            return templates.isEmpty() && pvcs.isEmpty()
                     ? null
                     : "spec.storage.type: must be Persistent: PVCs of an Ensemble with this name"
                             + " exist; choose another name, or delete them, which loses all znodes"
                             + " of that ensemble";
         }
         if (templates.isEmpty()
-                && claims.values().stream()
+                && pvcs.values().stream()
                         .allMatch(each -> annotation(each, Labels.BOOTSTRAPPED) == null)) {
             return null;
         }
         boolean separate =
                 templates.contains(VolumeKind.SNAPSHOTS)
                         || (templates.isEmpty()
-                                && claims.keySet().stream()
+                                && pvcs.keySet().stream()
                                         .anyMatch(each ->
                                                 VolumeKind.of(each) == VolumeKind.SNAPSHOTS));
         if (separate == (storage.snapshots() != null)) {
@@ -423,7 +423,7 @@ public record ClusterSnapshot(
         }
 
         return new RenderContext.ObserverSet(
-                Integer.parseInt(size), ClaimTemplate.toApply(spec, observers));
+                Integer.parseInt(size), PvcTemplate.toApply(spec, observers));
     }
 
     Stream<StatefulSet> statefulSets() {

@@ -54,11 +54,11 @@ public interface ClusterWriter {
 
     /// Sets a StatefulSet's retention policy for PVCs to `Retain`, and returns whether it still had
     /// the version that was read.
-    boolean retainClaims(StatefulSet set);
+    boolean retainPvcs(StatefulSet set);
 
     /// Removes StatefulSets and pods from the owners of a PVC, and returns whether it still had the
     /// version that was read.
-    boolean releaseClaim(PersistentVolumeClaim claim);
+    boolean releasePvc(PersistentVolumeClaim pvc);
 
     /// Adds or removes the operator's finalizer, unless the Ensemble has changed since it was read.
     void setFinalizer(Ensemble resource, boolean present);
@@ -71,24 +71,24 @@ public interface ClusterWriter {
     /// Deletes a pod and returns whether it was still the one with this uid.
     boolean deletePod(String namespace, String pod, String uid);
 
-    void annotateClaim(PersistentVolumeClaim claim, Map<String, String> annotations);
+    void annotatePvc(PersistentVolumeClaim pvc, Map<String, String> annotations);
 
     /// Sets labels and annotations of a PVC; null removes a key.
-    void patchClaimMetadata(
-            PersistentVolumeClaim claim,
+    void patchPvcMetadata(
+            PersistentVolumeClaim pvc,
             Map<String, @Nullable String> labels,
             Map<String, @Nullable String> annotations);
 
     /// Requests a larger size for a PVC.
     ///
     /// @return null if the API server accepted it; otherwise why it is denied permanently
-    @Nullable String growClaim(PersistentVolumeClaim claim, long bytes);
+    @Nullable String growPvc(PersistentVolumeClaim pvc, long bytes);
 
     /// Deletes a PVC and returns whether it was still the one with this uid.
-    boolean deleteClaim(String namespace, String claim, String uid);
+    boolean deletePvc(String namespace, String pvc, String uid);
 
     /// Creates those of the PVCs and the Job that do not exist.
-    void startJob(List<PersistentVolumeClaim> claims, Job job);
+    void startJob(List<PersistentVolumeClaim> pvcs, Job job);
 
     /// Deletes a Job with its pods.
     void deleteJob(String namespace, String name);

@@ -74,7 +74,7 @@ public final class JobPods {
     }
 
     /// Returns whether the containers have terminated permanently, so that the pod uses no volume.
-    static boolean hasEnded(Pod pod) {
+    static boolean hasTerminated(Pod pod) {
         return pod.getStatus() != null
                 && ("Succeeded".equals(pod.getStatus().getPhase())
                         || "Failed".equals(pod.getStatus().getPhase()));

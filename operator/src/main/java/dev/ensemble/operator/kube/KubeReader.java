@@ -140,7 +140,7 @@ public record KubeReader(KubernetesClient client, Caches caches, ServerSideApply
 
     @Override
     public @Nullable EnsembleMigration migration(String namespace, String ensemble) {
-        return Migrations.inCharge(client, namespace, ensemble);
+        return Migrations.active(client, namespace, ensemble);
     }
 
     @Override

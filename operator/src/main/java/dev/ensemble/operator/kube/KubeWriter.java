@@ -126,18 +126,18 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
     }
 
     @Override
-    public boolean retainClaims(StatefulSet set) {
+    public boolean retainPvcs(StatefulSet set) {
         Map<String, String> policy = Map.of("whenDeleted", "Retain", "whenScaled", "Retain");
         return patchVersion(set, "/spec/persistentVolumeClaimRetentionPolicy", policy);
     }
 
     @Override
-    public boolean releaseClaim(PersistentVolumeClaim claim) {
+    public boolean releasePvc(PersistentVolumeClaim pvc) {
         List<OwnerReference> others =
-                claim.getMetadata().getOwnerReferences().stream()
+                pvc.getMetadata().getOwnerReferences().stream()
                         .filter(each -> !VolumeOwners.isWorkload(each))
                         .toList();
-        return patchVersion(claim, "/metadata/ownerReferences", others);
+        return patchVersion(pvc, "/metadata/ownerReferences", others);
     }
 
     @Override
@@ -210,15 +210,15 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
     }
 
     @Override
-    public void annotateClaim(PersistentVolumeClaim claim, Map<String, String> annotations) {
+    public void annotatePvc(PersistentVolumeClaim pvc, Map<String, String> annotations) {
         writes.incrementAndGet();
-        claim(claim.getMetadata().getNamespace(), claim.getMetadata().getName())
+        pvc(pvc.getMetadata().getNamespace(), pvc.getMetadata().getName())
                 .patch(PatchContext.of(PatchType.JSON_MERGE), annotationsPatch(annotations));
     }
 
     @Override
-    public void patchClaimMetadata(
-            PersistentVolumeClaim claim,
+    public void patchPvcMetadata(
+            PersistentVolumeClaim pvc,
             Map<String, @Nullable String> labels,
             Map<String, @Nullable String> annotations) {
         // A JSON tree keeps its nulls, which the client's serialization would drop from a map.
@@ -227,15 +227,15 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
         labels.forEach(metadata.putObject("labels")::put);
         annotations.forEach(metadata.putObject("annotations")::put);
         write(() ->
-                claim(claim.getMetadata().getNamespace(), claim.getMetadata().getName())
+                pvc(pvc.getMetadata().getNamespace(), pvc.getMetadata().getName())
                         .patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString()));
     }
 
     @Override
-    public @Nullable String growClaim(PersistentVolumeClaim claim, long bytes) {
+    public @Nullable String growPvc(PersistentVolumeClaim pvc, long bytes) {
         writes.incrementAndGet();
         try {
-            claim(claim.getMetadata().getNamespace(), claim.getMetadata().getName())
+            pvc(pvc.getMetadata().getNamespace(), pvc.getMetadata().getName())
                     .edit(it -> {
                         it.getSpec()
                                 .getResources()
@@ -254,13 +254,13 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
     }
 
     @Override
-    public boolean deleteClaim(String namespace, String name, String uid) {
-        return deleteByUid(claim(namespace, name).get(), uid);
+    public boolean deletePvc(String namespace, String name, String uid) {
+        return deleteByUid(pvc(namespace, name).get(), uid);
     }
 
     @Override
-    public void startJob(List<PersistentVolumeClaim> claims, Job job) {
-        claims.forEach(this::createIfMissing);
+    public void startJob(List<PersistentVolumeClaim> pvcs, Job job) {
+        pvcs.forEach(this::createIfMissing);
         createIfMissing(job);
     }
 
@@ -290,7 +290,7 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
         }
     }
 
-    private Resource<PersistentVolumeClaim> claim(String namespace, String name) {
+    private Resource<PersistentVolumeClaim> pvc(String namespace, String name) {
         return client.persistentVolumeClaims().inNamespace(namespace).withName(name);
     }
 

@@ -22,7 +22,7 @@ public final class Migrations {
     /// is none. A complete one belongs to an earlier Ensemble of this name.
     ///
     /// @throws IllegalStateException if its spec cannot be read
-    public static @Nullable EnsembleMigration inCharge(
+    public static @Nullable EnsembleMigration active(
             KubernetesClient client, String namespace, String ensemble) {
         return client
                 .resources(EnsembleMigration.class)

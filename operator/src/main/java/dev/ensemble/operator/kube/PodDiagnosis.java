@@ -99,8 +99,8 @@ public final class PodDiagnosis {
     /// Returns the problem of a pod; null if there is none. The message stays the same while the
     /// problem does, so that it is recorded as one event.
     ///
-    /// @param claims PVCs of the same member
-    public @Nullable Diagnosis diagnose(Pod pod, List<PersistentVolumeClaim> claims) {
+    /// @param pvcs PVCs of the same member
+    public @Nullable Diagnosis diagnose(Pod pod, List<PersistentVolumeClaim> pvcs) {
         String name = pod.getMetadata().getName();
         ContainerStatus container = serverContainer(pod);
         String waiting = waitingReason(pod);
@@ -129,8 +129,8 @@ public final class PodDiagnosis {
         }
         String unschedulable = unschedulableMessage(pod);
         if (unschedulable != null || container == null) {
-            for (PersistentVolumeClaim claim : claims) {
-                Diagnosis volume = diagnose(claim);
+            for (PersistentVolumeClaim pvc : pvcs) {
+                Diagnosis volume = diagnose(pvc);
                 if (volume != null) {
                     return volume;
                 }
@@ -180,26 +180,26 @@ public final class PodDiagnosis {
     }
 
     /// Returns why a PVC is not bound; null if there is no known problem.
-    private @Nullable Diagnosis diagnose(PersistentVolumeClaim claim) {
-        if (claim.getStatus() == null || !"Pending".equals(claim.getStatus().getPhase())) {
+    private @Nullable Diagnosis diagnose(PersistentVolumeClaim pvc) {
+        if (pvc.getStatus() == null || !"Pending".equals(pvc.getStatus().getPhase())) {
             return null;
         }
         Event event =
                 latest(
-                        claim,
+                        pvc,
                         each ->
                                 "ProvisioningFailed".equals(each.getReason())
                                         || "FailedBinding".equals(each.getReason()));
         if (event == null) {
             return null;
         }
-        String name = claim.getMetadata().getName();
+        String name = pvc.getMetadata().getName();
         String message = event.getMessage();
         if (message.contains("storageclass") && message.contains("not found")) {
             return new Diagnosis(
                     ConditionReason.StorageClassMissing,
                     "StorageClass '%s' of PVC %s does not exist"
-                            .formatted(claim.getSpec().getStorageClassName(), name));
+                            .formatted(pvc.getSpec().getStorageClassName(), name));
         }
         if (message.contains("no storage class is set")) {
             return new Diagnosis(
@@ -214,7 +214,7 @@ public final class PodDiagnosis {
 
     /// Returns why the StatefulSet controller cannot create pods; null if it can.
     public @Nullable Diagnosis podCreationProblem(HasMetadata members) {
-        Event event = lastPodCreationRefusal(eventsAbout(members));
+        Event event = lastPodCreationRejection(eventsAbout(members));
         return event == null
                 ? null
                 : new Diagnosis(ConditionReason.PodRefused, withSpecFields(event.getMessage()));
@@ -222,10 +222,11 @@ public final class PodDiagnosis {
 
     /// Returns a quota's message, extended with the spec fields that satisfy it and an example for
     /// each.
-    static String withSpecFields(String refusal) {
+    static String withSpecFields(String rejection) {
         String fields =
                 MISSING_RESOURCE
-                        .matcher(refusal.substring(Math.max(0, refusal.indexOf("must specify"))))
+                        .matcher(
+                                rejection.substring(Math.max(0, rejection.indexOf("must specify"))))
                         .results()
                         .map(MatchResult::group)
                         .distinct()
@@ -233,22 +234,22 @@ public final class PodDiagnosis {
                                 "spec.resources.%s, such as %s"
                                         .formatted(each, each.endsWith("cpu") ? "1" : "1Gi"))
                         .collect(Collectors.joining("; "));
-        return refusal.contains("must specify") && !fields.isEmpty()
-                ? refusal + ". Set " + fields
-                : refusal;
+        return rejection.contains("must specify") && !fields.isEmpty()
+                ? rejection + ". Set " + fields
+                : rejection;
     }
 
     /// Returns the latest event about a rejected pod; null if a pod was created later. Events are
     /// kept for an hour, and a pod is briefly missing during each restart, so an old rejection must
     /// not count.
-    static @Nullable Event lastPodCreationRefusal(List<Event> events) {
-        Event refused = latest(events, each -> "FailedCreate".equals(each.getReason()));
+    static @Nullable Event lastPodCreationRejection(List<Event> events) {
+        Event rejected = latest(events, each -> "FailedCreate".equals(each.getReason()));
         Event created = latest(events, each -> "SuccessfulCreate".equals(each.getReason()));
-        return refused != null
+        return rejected != null
                         && created != null
-                        && lastTimestamp(created).compareTo(lastTimestamp(refused)) >= 0
+                        && lastTimestamp(created).compareTo(lastTimestamp(rejected)) >= 0
                 ? null
-                : refused;
+                : rejected;
     }
 
     private @Nullable Event latest(HasMetadata about, Predicate<Event> which) {

@@ -81,7 +81,7 @@ public final class RestoreJobs {
     /// is none.
     static @Nullable String sourceInUse(KubernetesClient client, Job job) {
         Set<String> sources =
-                claims(job.getSpec().getTemplate().getSpec())
+                pvcs(job.getSpec().getTemplate().getSpec())
                         .filter(each -> Boolean.TRUE.equals(each.getReadOnly()))
                         .map(PersistentVolumeClaimVolumeSource::getClaimName)
                         .collect(Collectors.toSet());
@@ -94,19 +94,19 @@ public final class RestoreJobs {
                 .list()
                 .getItems()
                 .stream()
-                .filter(each -> !JobPods.hasEnded(each) && !isRestore(each))
+                .filter(each -> !JobPods.hasTerminated(each) && !isRestore(each))
                 .flatMap(pod ->
-                        claims(pod.getSpec())
+                        pvcs(pod.getSpec())
                                 .map(PersistentVolumeClaimVolumeSource::getClaimName)
                                 .filter(sources::contains)
-                                .map(claim ->
+                                .map(pvc ->
                                         "pod %s has to stop, since it uses PVC %s"
-                                                .formatted(pod.getMetadata().getName(), claim)))
+                                                .formatted(pod.getMetadata().getName(), pvc)))
                 .findFirst()
                 .orElse(null);
     }
 
-    private static Stream<PersistentVolumeClaimVolumeSource> claims(PodSpec pod) {
+    private static Stream<PersistentVolumeClaimVolumeSource> pvcs(PodSpec pod) {
         return pod.getVolumes().stream()
                 .map(Volume::getPersistentVolumeClaim)
                 .filter(Objects::nonNull);

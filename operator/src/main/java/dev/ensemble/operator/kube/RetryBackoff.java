@@ -16,21 +16,21 @@ public final class RetryBackoff {
     private static final Duration BACKOFF = Duration.ofMinutes(1);
     private static final Duration LEADER_MOVE_INTERVAL = Duration.ofMinutes(10);
 
-    private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
+    private final Map<String, Rejections> rejections = new ConcurrentHashMap<>();
 
     /// Rejections for one ensemble. Used by one reconciliation at a time.
-    public static final class Refusals {
-        private volatile Instant nextHandOver = Instant.MIN;
+    public static final class Rejections {
+        private volatile Instant nextTransfer = Instant.MIN;
         private final NodeZones nodeZones = new NodeZones();
         private volatile Instant nextLeaderMove = Instant.MIN;
         private volatile Instant nextRebalance = Instant.MIN;
         private volatile Instant nextPods = Instant.MIN;
         private volatile Instant nextFinalizer = Instant.MIN;
         private volatile boolean policyDeletionForbidden;
-        private final Map<VolumeKind, GrowthRefusal> growth = new ConcurrentHashMap<>();
+        private final Map<VolumeKind, GrowthRejection> growth = new ConcurrentHashMap<>();
 
-        public boolean isHandOverRefused(Instant now) {
-            return now.isBefore(nextHandOver);
+        public boolean isTransferRejected(Instant now) {
+            return now.isBefore(nextTransfer);
         }
 
         /// Returns whether the leadership may be moved into the preferred zone again.
@@ -55,8 +55,8 @@ public final class RetryBackoff {
             return nodeZones;
         }
 
-        public void recordHandOverRefusal(Instant now) {
-            nextHandOver = now.plus(BACKOFF);
+        public void recordTransferRejection(Instant now) {
+            nextTransfer = now.plus(BACKOFF);
         }
 
         /// Returns whether the operator lacks the permission to delete NetworkPolicies. It tries
@@ -86,26 +86,26 @@ public final class RetryBackoff {
         }
 
         /// Returns why volumes of this kind cannot grow; null if the operator may try.
-        public @Nullable String growthRefusal(VolumeKind kind, Instant now) {
-            GrowthRefusal last = growth.get(kind);
+        public @Nullable String growthRejection(VolumeKind kind, Instant now) {
+            GrowthRejection last = growth.get(kind);
             return last != null && now.isBefore(last.retryAt()) ? last.reason() : null;
         }
 
         /// Records a rejection for one kind of volume. Each kind has its own StorageClass, so the
         /// other kind may still grow.
-        public void recordGrowthRefusal(VolumeKind kind, Instant now, String why) {
-            growth.put(kind, new GrowthRefusal(why, now.plus(BACKOFF)));
+        public void recordGrowthRejection(VolumeKind kind, Instant now, String why) {
+            growth.put(kind, new GrowthRejection(why, now.plus(BACKOFF)));
         }
     }
 
-    private record GrowthRefusal(String reason, Instant retryAt) {}
+    private record GrowthRejection(String reason, Instant retryAt) {}
 
     /// Drops the rejections of a deleted Ensemble.
     public void forget(Ensemble resource) {
-        refusals.remove(resource.getMetadata().getUid());
+        rejections.remove(resource.getMetadata().getUid());
     }
 
-    public Refusals refusalsOf(Ensemble resource) {
-        return refusals.computeIfAbsent(resource.getMetadata().getUid(), _ -> new Refusals());
+    public Rejections rejectionsOf(Ensemble resource) {
+        return rejections.computeIfAbsent(resource.getMetadata().getUid(), _ -> new Rejections());
     }
 }

@@ -38,17 +38,17 @@ public record VolumeOwners(Ensemble resource, ClusterSnapshot snapshot) {
         if (!isNewEnsemble()) {
             return List.of();
         }
-        Collection<PersistentVolumeClaim> claims = snapshot.claims().values();
+        Collection<PersistentVolumeClaim> pvcs = snapshot.pvcs().values();
         // A PVC on a lost node may never disappear. It must not keep the other members down.
         boolean dataStays =
-                claims.stream()
+                pvcs.stream()
                         .filter(each -> !each.isMarkedForDeletion())
                         .anyMatch(each ->
                                 ClusterSnapshot.annotation(each, Labels.BOOTSTRAPPED) != null);
         return Stream.<Stream<? extends HasMetadata>>of(
                         records().filter(this::isLeftover),
                         snapshot.pods().values().stream().filter(this::awaitsGarbageCollection),
-                        claims.stream()
+                        pvcs.stream()
                                 .filter(each ->
                                         awaitsGarbageCollection(each)
                                                 || (each.isMarkedForDeletion() && !dataStays)))
@@ -61,20 +61,20 @@ public record VolumeOwners(Ensemble resource, ClusterSnapshot snapshot) {
     public RetentionFacts retention(boolean finalizerDenied) {
         EnsembleSpec.Storage storage = resource.specOrDefaults().storage();
         List<StatefulSet> sets = staying(snapshot.statefulSets().filter(this::isOurs));
-        List<PersistentVolumeClaim> claims = staying(snapshot.claims().values().stream());
+        List<PersistentVolumeClaim> pvcs = staying(snapshot.pvcs().values().stream());
         return new RetentionFacts(
                 storage.type() == EnsembleSpec.StorageType.Persistent
                         && storage.retention().whenDeleted() == EnsembleSpec.Keep.Delete,
                 resource.hasFinalizer(Labels.DELETE_VOLUMES),
-                !finalizerDenied && (claims.isEmpty() || records().anyMatch(this::isOwned)),
+                !finalizerDenied && (pvcs.isEmpty() || records().anyMatch(this::isOwned)),
                 deletion(),
-                sets.stream().filter(VolumeOwners::deletesClaims).toList(),
-                claims.stream()
+                sets.stream().filter(VolumeOwners::deletesPvcs).toList(),
+                pvcs.stream()
                         .filter(each -> owners(each).anyMatch(VolumeOwners::isWorkload))
                         .toList(),
                 sets,
                 staying(snapshot.pods().values().stream()),
-                claims.stream().filter(this::hasOurId).toList());
+                pvcs.stream().filter(this::hasOurId).toList());
     }
 
     /// Returns whether an owner of a PVC is one that the StatefulSet controller sets.
@@ -127,12 +127,12 @@ public record VolumeOwners(Ensemble resource, ClusterSnapshot snapshot) {
     }
 
     /// Only the operator writes the status, and it records no id there that it has rejected.
-    private boolean hasOurId(PersistentVolumeClaim claim) {
+    private boolean hasOurId(PersistentVolumeClaim pvc) {
         return ClusterSnapshot.recordedId(resource)
-                .equals(ClusterSnapshot.annotation(claim, Labels.ENSEMBLE_ID));
+                .equals(ClusterSnapshot.annotation(pvc, Labels.ENSEMBLE_ID));
     }
 
-    private static boolean deletesClaims(StatefulSet set) {
+    private static boolean deletesPvcs(StatefulSet set) {
         var policy = set.getSpec().getPersistentVolumeClaimRetentionPolicy();
         return policy != null
                 && ("Delete".equals(policy.getWhenDeleted())

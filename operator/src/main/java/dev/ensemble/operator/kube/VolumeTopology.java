@@ -101,15 +101,14 @@ public final class VolumeTopology {
     /// Returns the first member whose volumes can be mounted on the same node as the backup's.
     ///
     /// @param size number of members to choose from
-    /// @param backupClaim PVC that holds the backup
-    public VolumeChoice choose(
-            ClusterSnapshot world, String ensemble, int size, String backupClaim) {
-        PersistentVolumeClaim source = claim(backupClaim);
+    /// @param backupPvc PVC that holds the backup
+    public VolumeChoice choose(ClusterSnapshot world, String ensemble, int size, String backupPvc) {
+        PersistentVolumeClaim source = pvc(backupPvc);
         if (source == null) {
             return new VolumeChoice(
                     0,
                     "there is no PersistentVolumeClaim %s in this namespace, which should contain the"
-                                    .formatted(backupClaim)
+                                    .formatted(backupPvc)
                             + " backup");
         }
         Nodes backupNodes = nodesOf(source);
@@ -117,15 +116,15 @@ public final class VolumeTopology {
         List<String> rejected = new ArrayList<>();
         for (int ordinal = 0; ordinal < size; ordinal++) {
             boolean matches = true;
-            for (PersistentVolumeClaim claim : world.claims(ensemble, ordinal)) {
-                Nodes memberNodes = nodesOf(claim);
+            for (PersistentVolumeClaim pvc : world.pvcs(ensemble, ordinal)) {
+                Nodes memberNodes = nodesOf(pvc);
                 if (!memberNodes.intersects(backupNodes)) {
                     matches = false;
                     certain &= memberNodes.exact();
                     rejected.add(
                             "PVC %s on %s"
                                     .formatted(
-                                            claim.getMetadata().getName(), memberNodes.describe()));
+                                            pvc.getMetadata().getName(), memberNodes.describe()));
                 }
             }
             if (matches) {
@@ -137,7 +136,7 @@ public final class VolumeTopology {
                 certain
                         ? "no node can mount the backup's volume together with a member's: PVC %s can be used on %s, %s. Copy the backup to a PVC on a node of"
                                         .formatted(
-                                                backupClaim,
+                                                backupPvc,
                                                 backupNodes.describe(),
                                                 String.join(", ", rejected))
                                 + " one of these members, or to a bucket, and create another"
@@ -147,16 +146,16 @@ public final class VolumeTopology {
 
     /// Returns why no node accepts the pod that restores the backup, and what to do.
     ///
-    /// @param backupClaim PVC that holds the backup
-    /// @param memberClaims PVCs of the member
-    public String explainUnschedulable(String backupClaim, List<String> memberClaims) {
+    /// @param backupPvc PVC that holds the backup
+    /// @param memberPvcs PVCs of the member
+    public String explainUnschedulable(String backupPvc, List<String> memberPvcs) {
         String locations =
-                Stream.concat(Stream.of(backupClaim), memberClaims.stream())
+                Stream.concat(Stream.of(backupPvc), memberPvcs.stream())
                         .map(name -> {
-                            PersistentVolumeClaim claim = claim(name);
-                            return claim == null
+                            PersistentVolumeClaim pvc = pvc(name);
+                            return pvc == null
                                     ? name + " (not there)"
-                                    : "%s (%s)".formatted(name, nodesOf(claim).describe());
+                                    : "%s (%s)".formatted(name, nodesOf(pvc).describe());
                         })
                         .collect(Collectors.joining(" and "));
         return "its pod needs the volumes of the PVCs %s on one schedulable node"
@@ -166,18 +165,17 @@ public final class VolumeTopology {
                 + " or in a claim on the node of a member";
     }
 
-    private @Nullable PersistentVolumeClaim claim(String name) {
+    private @Nullable PersistentVolumeClaim pvc(String name) {
         return reader.get(PersistentVolumeClaim.class, namespace, name);
     }
 
-    private Nodes nodesOf(PersistentVolumeClaim claim) {
-        String volume = claim.getSpec() == null ? null : claim.getSpec().getVolumeName();
+    private Nodes nodesOf(PersistentVolumeClaim pvc) {
+        String volume = pvc.getSpec() == null ? null : pvc.getSpec().getVolumeName();
         if (volume == null || volume.isEmpty()) {
-            return Nodes
-                    .ANY; // An unbound PVC gets its volume where its first pod runs.
+            return Nodes.ANY; // An unbound PVC gets its volume where its first pod runs.
         }
         PersistentVolume found = mayReadVolumes ? readVolume(volume) : null;
-        return found == null ? fromSelectedNode(claim) : nodesOf(found);
+        return found == null ? fromSelectedNode(pvc) : nodesOf(found);
     }
 
     private @Nullable PersistentVolume readVolume(String volume) {
@@ -192,8 +190,8 @@ public final class VolumeTopology {
         }
     }
 
-    private static Nodes fromSelectedNode(PersistentVolumeClaim claim) {
-        String node = ClusterSnapshot.annotation(claim, SELECTED_NODE);
+    private static Nodes fromSelectedNode(PersistentVolumeClaim pvc) {
+        String node = ClusterSnapshot.annotation(pvc, SELECTED_NODE);
         return new Nodes(node == null ? List.of() : List.of(Map.of(NODE, Set.of(node))), false);
     }
 

@@ -36,7 +36,7 @@ public interface EnsembleClient {
     ///
     /// @param leader root URI of its admin server
     /// @param to myid of the successor
-    RequestOutcome handOver(URI leader, Audience audience, int to);
+    RequestOutcome transferLeadership(URI leader, Audience audience, int to);
 
     /// Asks a member to spread the clients evenly. Its status shows the result under this id.
     RequestOutcome startRebalance(URI member, Audience audience, String id);
@@ -46,7 +46,7 @@ public interface EnsembleClient {
     /// A membership change.
     ///
     /// @param version version of the configuration that the change is based on; the leader rejects
-    ///     the change on a mismatch
+    ///   the change on a mismatch
     /// @param add value of the `server.N` line of each new member, by myid
     /// @param remove myids
     record MembershipChange(String version, SortedMap<Integer, String> add, List<Integer> remove) {}
@@ -59,7 +59,7 @@ public interface EnsembleClient {
         /// The member rejected the request, and nothing changes.
         ///
         /// @param reason human-readable text
-        record Refused(String reason) implements RequestOutcome {}
+        record Rejected(String reason) implements RequestOutcome {}
 
         /// It is not known whether the member acted. The next status shows it.
         ///

@@ -12,8 +12,8 @@ import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
 import dev.ensemble.operator.memberclient.ZnodeClient.Tenant;
+import dev.ensemble.operator.memberclient.ZnodeClient.TenantRequest;
 import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
-import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeClaim;
 
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +135,7 @@ public final class HttpEnsembleClient
     }
 
     @Override
-    public RequestOutcome handOver(URI leader, Audience audience, int to) {
+    public RequestOutcome transferLeadership(URI leader, Audience audience, int to) {
         return post(
                 leader,
                 "/v1/leadership:transfer",
@@ -165,10 +165,13 @@ public final class HttpEnsembleClient
     }
 
     @Override
-    public ZnodeAnswer claimZnode(URI leader, Audience audience, ZnodeClaim claim) {
-        ObjectNode body = tenantBody(claim.path(), claim.owner(), claim.limits());
-        body.put("keepOthers", claim.keepOthers());
-        claim.identities().forEach((field, names) -> names.forEach(body.putArray(field)::add));
+    public ZnodeAnswer registerTenant(URI leader, Audience audience, TenantRequest registration) {
+        ObjectNode body =
+                tenantBody(registration.path(), registration.owner(), registration.limits());
+        body.put("keepOthers", registration.keepOthers());
+        registration
+                .identities()
+                .forEach((field, names) -> names.forEach(body.putArray(field)::add));
         return changeZnode(leader, "/v1/znodes", audience, body.toString());
     }
 
@@ -228,7 +231,7 @@ public final class HttpEnsembleClient
                 case 400, 409 ->
                         NEEDS_UPGRADE.matcher(reason(response)).find()
                                 ? new ZnodeAnswer.Unsupported()
-                                : new ZnodeAnswer.Refused(reason(response));
+                                : new ZnodeAnswer.Rejected(reason(response));
                 case 404 -> new ZnodeAnswer.Unsupported();
                 default -> new ZnodeAnswer.Unavailable(reason(response));
             };
@@ -261,7 +264,7 @@ public final class HttpEnsembleClient
     }
 
     @Override
-    public RequestOutcome cutMirror(URI member, Audience audience) {
+    public RequestOutcome cutOver(URI member, Audience audience) {
         return post(member, "/v1/mirror:cut", audience, "", CUT_TIMEOUT);
     }
 
@@ -275,7 +278,7 @@ public final class HttpEnsembleClient
             HttpResponse<String> response = send(leader, path, audience, body, limit);
             return response.statusCode() == 200
                     ? new RequestOutcome.Done()
-                    : new RequestOutcome.Refused(reason(response));
+                    : new RequestOutcome.Rejected(reason(response));
         } catch (IOException e) {
             return new RequestOutcome.Unknown("no response: " + describe(e));
         } catch (InterruptedException e) {

@@ -12,7 +12,7 @@ public interface MirrorClient {
     /// Asks a mirror to cut over and replace its ZooKeeper ensemble. A rejection changes nothing.
     ///
     /// @param member root URI of its admin server
-    EnsembleClient.RequestOutcome cutMirror(URI member, Audience audience);
+    EnsembleClient.RequestOutcome cutOver(URI member, Audience audience);
 
     /// Result of a mirror status request to a member.
     sealed interface MirrorAnswer {

@@ -14,7 +14,7 @@ public interface ZnodeClient {
     /// Creates a znode for an application, or changes the passwords and the quota of one.
     ///
     /// @param leader root URI of its admin server
-    ZnodeAnswer claimZnode(URI leader, Audience audience, ZnodeClaim claim);
+    ZnodeAnswer registerTenant(URI leader, Audience audience, TenantRequest registration);
 
     /// Deletes a znode of an application with everything below it.
     ///
@@ -36,7 +36,7 @@ public interface ZnodeClient {
     /// @param identities by request field: `digests`, `x509` and `sasl`
     /// @param keepOthers whether other passwords stay valid
     /// @param limits by request field; an absent one is unlimited
-    record ZnodeClaim(
+    record TenantRequest(
             String path,
             String owner,
             Map<String, List<String>> identities,
@@ -45,7 +45,7 @@ public interface ZnodeClient {
 
     /// A tenant as the leader knows it.
     ///
-    /// @param limits as in [ZnodeClaim]
+    /// @param limits as in [TenantRequest]
     /// @param x509 the names of its certificates; null for none
     /// @param sasl its SASL names; null for none
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -71,7 +71,7 @@ public interface ZnodeClient {
         record Unfinished() implements ZnodeAnswer {}
 
         /// The path is not available to this owner.
-        record Refused(String reason) implements ZnodeAnswer {}
+        record Rejected(String reason) implements ZnodeAnswer {}
 
         /// The member does not support such requests, or one of the fields.
         record Unsupported() implements ZnodeAnswer {}

@@ -13,13 +13,13 @@ import java.util.Map;
 ///
 /// `started` is always the creation time of the Job.
 public sealed interface BackupFacts {
-    /// @param claimExists false if the destination names a PVC that is missing
+    /// @param pvcExists false if the destination names a PVC that is missing
     /// @param secretData the bucket's credentials; null if their Secret is missing, or was not read
     /// @param secretMissing whether that Secret is known to be missing
     record NoJob(
             boolean ensembleExists,
             boolean formed,
-            boolean claimExists,
+            boolean pvcExists,
             boolean secretMissing,
             @Nullable Map<String, String> secretData)
             implements BackupFacts {}

@@ -80,10 +80,10 @@ public record BackupPlan(String name, EnsembleBackupSpec spec, Instant now) {
             return pending(
                     BackupReason.NotFormed, "Ensemble " + spec.ensemble() + " has not formed yet");
         }
-        EnsembleBackupSpec.Claim claim = spec.destination().claim();
-        if (claim != null && !facts.claimExists()) {
+        EnsembleBackupSpec.Claim pvc = spec.destination().claim();
+        if (pvc != null && !facts.pvcExists()) {
             return pending(
-                    BackupReason.ClaimMissing, "there is no PersistentVolumeClaim " + claim.name());
+                    BackupReason.ClaimMissing, "there is no PersistentVolumeClaim " + pvc.name());
         }
         S3Bucket bucket = spec.destination().s3();
         String secret = bucket == null ? null : bucket.secretName();

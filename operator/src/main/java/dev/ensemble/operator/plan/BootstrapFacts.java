@@ -11,16 +11,16 @@ public sealed interface BootstrapFacts {
 
     /// A Job restores a backup or a copied volume to the first member's volumes.
     ///
-    /// @param claimsExist whether all PVCs of the first member exist
+    /// @param pvcsExist whether all PVCs of the first member exist
     /// @param inUse name of the pod that uses the copied volume; null if none does
-    record Restore(JobState job, boolean claimsExist, @Nullable String inUse)
+    record Restore(JobState job, boolean pvcsExist, @Nullable String inUse)
             implements BootstrapFacts {}
 
     /// One Job inspects the data of each stopped ZooKeeper server, and another imports the newest.
     ///
-    /// @param claims names of the first member's PVCs
-    /// @param claimsExist whether all of them exist
-    record Import(List<Source> sources, JobState job, List<String> claims, boolean claimsExist)
+    /// @param pvcs names of the first member's PVCs
+    /// @param pvcsExist whether all of them exist
+    record Import(List<Source> sources, JobState job, List<String> pvcs, boolean pvcsExist)
             implements BootstrapFacts {}
 
     /// The first member mirrors a running ZooKeeper.

@@ -46,10 +46,10 @@ final class BootstrapPlan {
         }
         return switch (bootstrap) {
             case BootstrapFacts.None _, BootstrapFacts.Migration _ -> null;
-            case BootstrapFacts.Restore(JobState job, boolean claimsExist, String inUse) ->
+            case BootstrapFacts.Restore(JobState job, boolean pvcsExist, String inUse) ->
                     inUse != null && job.phase() == Phase.MISSING
                             ? new Step.Wait("a copy that nobody writes to: " + inUse)
-                            : runJob(job, claimsExist, new Step.RestoreBackup(), RESTORE);
+                            : runJob(job, pvcsExist, new Step.RestoreBackup(), RESTORE);
             case BootstrapFacts.Import source -> {
                 Step discard = discardOutdated(source);
                 yield discard != null ? discard : importNewest(source);
@@ -57,13 +57,13 @@ final class BootstrapPlan {
         };
     }
 
-    private static Step runJob(JobState job, boolean claimsExist, Step start, String purpose) {
+    private static Step runJob(JobState job, boolean pvcsExist, Step start, String purpose) {
         return switch (job.phase()) {
             case MISSING -> start;
-            case RUNNING -> claimsExist ? new Step.Wait(purpose + job.describe()) : start;
+            case RUNNING -> pvcsExist ? new Step.Wait(purpose + job.describe()) : start;
             case LEFTOVER, FAILED -> new Step.Wait(purpose + job.describe());
             case COMPLETE ->
-                    claimsExist ? new Step.MarkRestored() : new Step.Wait("the restored volume");
+                    pvcsExist ? new Step.MarkRestored() : new Step.Wait("the restored volume");
         };
     }
 
@@ -112,7 +112,7 @@ final class BootstrapPlan {
                 new Step.ImportZooKeeper(
                         histories.indexOf(histories.stream().max(BY_ELECTION).orElseThrow()),
                         histories.stream().mapToLong(History::acceptedEpoch).max().orElseThrow());
-        return runJob(source.job(), source.claimsExist(), start, IMPORT);
+        return runJob(source.job(), source.pvcsExist(), start, IMPORT);
     }
 
     /// Returns why the restore or import cannot continue without user action, or null.
@@ -153,7 +153,7 @@ final class BootstrapPlan {
                 + " spec.bootstrap (acceptMissing: true is --accept-missing),"
                 + " or if the data directory is not empty, delete the Ensemble"
                 + " and its PVC "
-                + String.join(" and ", source.claims())
+                + String.join(" and ", source.pvcs())
                 + ", and create it again. That loses whatever this PVC holds; ZooKeeper's own data"
                 + " is unchanged";
     }

@@ -57,8 +57,8 @@ public final class ConfigReload {
                     + " runs a server that reads its configuration only when it starts: set"
                     + " spec.restartedAt";
         }
-        if (file.refusal() != null) {
-            return member.name() + " rejects it: " + file.refusal();
+        if (file.rejection() != null) {
+            return member.name() + " rejects it: " + file.rejection();
         }
         if (!file.needRestart().isEmpty()) {
             return "%s needs a restart for %s: set spec.restartedAt"

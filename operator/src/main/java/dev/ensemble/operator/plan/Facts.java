@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 /// @param goal what the spec asks for
 /// @param bootstrapped whether the ensemble has formed before, as recorded on its objects
 /// @param size replicas of the voters' StatefulSet while the ensemble does not hibernate. It
-///     follows `goal.replicas` step by step: on the way from 3 to 7 voters it is 5 for a while
+///   follows `goal.replicas` step by step: on the way from 3 to 7 voters it is 5 for a while
 /// @param volumeTemplates size and class of the volumes that the StatefulSet creates; empty if
-///     there is no StatefulSet
+///   there is no StatefulSet
 /// @param tls progress of the transition from plaintext to TLS or back
 /// @param members one entry for each ordinal up to the highest one that has a pod, is a voter or is
-///     wanted
+///   wanted
 /// @param observers members that never vote
 /// @param unusedVolumes PVCs with ordinals of `size` and above, which no member uses anymore
 public record Facts(
@@ -53,7 +53,7 @@ public record Facts(
     /// @param targetImage image that the pods should run
     /// @param targetConfigHash hash of the configuration that members should have loaded
     /// @param templateObserved whether the StatefulSet controller has observed the newest pod
-    ///     template. Before that it could recreate a deleted pod from the old one
+    ///   template. Before that it could recreate a deleted pod from the old one
     public record Rollout(
             String targetRevision,
             String targetImage,
@@ -65,11 +65,11 @@ public record Facts(
     /// @param goalCount number of observers that the spec asks for
     /// @param firstMyid myid of the observer with ordinal 0
     /// @param size replicas of the observers' StatefulSet while the ensemble does not hibernate;
-    ///     follows `goalCount`
+    ///   follows `goalCount`
     /// @param volumeTemplates size and class of the volumes that their StatefulSet creates; empty
-    ///     if there is no StatefulSet
+    ///   if there is no StatefulSet
     /// @param configuredMyids myids of the observers in the committed configuration; empty without
-    ///     a leader
+    ///   a leader
     /// @param members one entry for each ordinal up to the highest one that has a pod or is wanted
     /// @param unusedVolumes PVCs that no observer uses anymore
     public record ObserverFacts(
@@ -122,12 +122,12 @@ public record Facts(
     /// @param firstMyid myid of the member with ordinal 0
     /// @param hibernate whether no member should run
     /// @param volumeBytes size of each volume of a member; a kind is missing if its volumes must
-    ///     not grow now
+    ///   not grow now
     /// @param deleteUnusedVolumes whether to delete the volumes of removed members
     /// @param recoverySurvivor myid of the member whose data the ensemble continues with after a
-    ///     quorum-loss recovery, until its pod has the decision; 0 if there is none
+    ///   quorum-loss recovery, until its pod has the decision; 0 if there is none
     /// @param replaceWith what each volume must be replaced with if it is larger or has another
-    ///     class; empty unless `spec.storage.allowReplacement` is set
+    ///   class; empty unless `spec.storage.allowReplacement` is set
     /// @param leaderZone null if the spec prefers no zone for the leader
     public record Goal(
             int replicas,
@@ -148,20 +148,20 @@ public record Facts(
     /// When and how outdated members may be restarted.
     ///
     /// @param needsApproval whether a user must approve the restart of outdated members
-    ///     (`spec.update.strategy: Manual`)
+    ///   (`spec.update.strategy: Manual`)
     /// @param approved whether a user has approved it for the target revision
     /// @param closedWindow text that names the maintenance windows while all of them are closed;
-    ///     null if healthy members may be restarted now
-    /// @param handOverFirst whether the leader transfers leadership before it is restarted
+    ///   null if healthy members may be restarted now
+    /// @param transferFirst whether the leader transfers leadership before it is restarted
     /// @param minReadySeconds how long all members must have been ready before the next one is
-    ///     restarted
+    ///   restarted
     /// @param memberTimeoutSeconds time after which a restarted member that is not ready is
-    ///     reported as failed
+    ///   reported as failed
     public record RestartPolicy(
             boolean needsApproval,
             boolean approved,
             @Nullable String closedWindow,
-            boolean handOverFirst,
+            boolean transferFirst,
             int minReadySeconds,
             long memberTimeoutSeconds) {}
 
@@ -169,7 +169,7 @@ public record Facts(
     ///
     /// @param nodes the members' nodes that are known to be in it
     /// @param mayMove false soon after a leadership transfer, so that leadership is not moved
-    ///     repeatedly into a zone where it does not last
+    ///   repeatedly into a zone where it does not last
     public record LeaderZone(String name, Set<String> nodes, boolean mayMove) {
         public boolean contains(Member member) {
             PodState pod = member.pod();
@@ -209,7 +209,7 @@ public record Facts(
     /// The committed configuration as the leader reports it.
     ///
     /// @param version version to send with a change; the leader rejects the change if its
-    ///     configuration has a different one by then. Null if the leader reports none
+    ///   configuration has a different one by then. Null if the leader reports none
     /// @param pending whether a newer configuration is proposed and not committed yet
     /// @param voters myids of the voters
     /// @param withClientPort myids of the members whose `server.N` line names a client port
@@ -229,7 +229,7 @@ public record Facts(
     /// @param terminating whether the pod is being deleted
     /// @param readinessAgeSeconds time since the pod last became ready or not ready
     /// @param stuck whether the container is not running and, according to kubelet or the
-    ///     scheduler, cannot run
+    ///   scheduler, cannot run
     /// @param upToDate whether the pod has the target revision
     /// @param diagnosis what Kubernetes reports to be wrong with the pod; null if nothing
     public record PodState(
@@ -262,11 +262,11 @@ public record Facts(
     /// @param formed whether the member holds data of a formed ensemble
     /// @param configHash hash of the active configuration
     /// @param incarnation random id of the data on its disk; a different one means that the disk
-    ///     was lost
+    ///   was lost
     /// @param configFile how its configuration file differs from the active configuration; null for
-    ///     a server that reads the file only at startup
+    ///   a server that reads the file only at startup
     /// @param superUser whether it knows the superuser from files; null if its configuration names
-    ///     no such files
+    ///   no such files
     /// @param roundTripToLeaderMillis null on the leader, and if it is unknown
     public record MemberReport(
             String role,
@@ -331,8 +331,8 @@ public record Facts(
     /// Comparison of a member's configuration file with the active configuration.
     ///
     /// @param needRestart changed keys that take effect at the next start
-    /// @param refusal why the member rejected the whole file; null if it accepted the file
-    public record ConfigFileState(List<String> needRestart, @Nullable String refusal) {}
+    /// @param rejection why the member rejected the whole file; null if it accepted the file
+    public record ConfigFileState(List<String> needRestart, @Nullable String rejection) {}
 
     /// A member's report on the superuser, which it reads from files.
     ///
@@ -342,12 +342,12 @@ public record Facts(
     /// A certificate that a member uses, and the CAs that it trusts.
     ///
     /// @param trustedFingerprints fingerprints of the trusted CAs
-    /// @param refusal why the member rejects the current files; null if it uses them
+    /// @param rejection why the member rejects the current files; null if it uses them
     public record CertificateInUse(
             String fingerprint,
             Instant notAfter,
             List<String> trustedFingerprints,
-            @Nullable String refusal) {}
+            @Nullable String rejection) {}
 
     /// Size and StorageClass of a volume.
     ///
@@ -360,10 +360,10 @@ public record Facts(
     /// @param requestedBytes size that the PVC requests
     /// @param capacityBytes size of the volume; 0 if the PVC is not bound
     /// @param resizeProblem why the volume does not have the requested size yet, as Kubernetes
-    ///     reports it; null if it reports nothing
+    ///   reports it; null if it reports nothing
     /// @param replacementRequested whether a user has annotated the PVC to have it replaced
     public record VolumeState(
-            String claim,
+            String pvc,
             String uid,
             int ordinal,
             long requestedBytes,
@@ -384,7 +384,7 @@ public record Facts(
         }
 
         public VolumeKind kind() {
-            return VolumeKind.of(claim);
+            return VolumeKind.of(pvc);
         }
 
         /// Returns whether the PVC requests less than the spec does.
@@ -398,7 +398,7 @@ public record Facts(
     /// @param pod null if there is none
     /// @param voter the leader's view; null if this is not a voter or there is no leader
     /// @param learner the leader's view; null if this member is not connected without a vote, or
-    ///     there is no leader
+    ///   there is no leader
     /// @param report null if the member does not respond
     /// @param unreachableReason why the member does not respond
     /// @param volumes the PVCs that exist

@@ -35,7 +35,7 @@ final class LeaderZonePlan {
         return inZone.stream()
                 .min(RestartPlan.BEST_SUCCESSOR)
                 .map(to ->
-                        new Step.HandOver(
+                        new Step.TransferLeadership(
                                 leader.myid(),
                                 to.myid(),
                                 "zone " + zone.name() + " is preferred for the leader"))

@@ -17,14 +17,14 @@ import java.util.Objects;
 ///
 /// @param ensemble null if it does not exist
 /// @param formed whether any object records that the ensemble has formed
-/// @param inCharge name of the oldest migration to the ensemble; null if that does not matter
+/// @param active name of the oldest migration to the ensemble; null if that does not matter
 /// @param zooKeeper the StatefulSet in `spec.from`; null if it is missing or no longer needed
 /// @param mirror what the first member reports
 public record MigrationFacts(
         EnsembleMigration resource,
         @Nullable Ensemble ensemble,
         boolean formed,
-        @Nullable String inCharge,
+        @Nullable String active,
         @Nullable StatefulSetSpec zooKeeper,
         Mirror mirror) {
 

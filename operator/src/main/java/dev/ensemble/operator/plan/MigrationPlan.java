@@ -84,7 +84,7 @@ public final class MigrationPlan {
                     facts.formed() ? " has data of its own" : " starts without ZooKeeper's data";
             return noMirror(Phase.Failed, name + why + ": create another one" + NEEDS_BOOTSTRAP);
         }
-        String first = facts.inCharge();
+        String first = facts.active();
         if (first != null && !first.equals(facts.resource().getMetadata().getName())) {
             return noMirror(
                     Phase.Pending,
@@ -181,7 +181,7 @@ public final class MigrationPlan {
             case Mirror.Running mirror when mirror.state().equals("mirroring") ->
                     inSync(facts, ensemble, servers, mirror);
             case Mirror.Running mirror when mirror.state().equals("stopped") -> {
-                String claims =
+                String pvcs =
                         ensemble.specOrDefaults().storage().volumes().keySet().stream()
                                 .map(each -> each.claim(facts.name(), 0))
                                 .collect(Collectors.joining(" and "));
@@ -189,7 +189,7 @@ public final class MigrationPlan {
                         mirror.reason()
                                 + ". If ZooKeeper has the right data, delete the Ensemble and its"
                                 + " PVC "
-                                + claims
+                                + pvcs
                                 + ", and create it again. That loses the mirror's copy, with any"
                                 + " writes that ZooKeeper no longer has";
                 yield new Step(Action.NONE, Phase.Failed, message, servers, null);

@@ -14,7 +14,7 @@ import java.util.Map;
 ///
 /// @param prerequisites changes of the objects that must exist before the StatefulSets, in order
 /// @param statefulSets changes of the StatefulSets
-/// @param claims missing labels and annotations of PVCs
+/// @param pvcs missing labels and annotations of PVCs
 /// @param leftovers objects of a deleted Ensemble of the same name, such as `Service orders-peers`,
 ///   which the garbage collector has yet to delete
 /// @param conflict names an object of another owner that has a name which the ensemble needs. The
@@ -27,7 +27,7 @@ import java.util.Map;
 public record ObjectFacts(
         List<Change> prerequisites,
         List<Change> statefulSets,
-        List<Change> claims,
+        List<Change> pvcs,
         List<String> leftovers,
         @Nullable Diagnosis conflict,
         boolean voterSetExists,
@@ -44,12 +44,12 @@ public record ObjectFacts(
 
         /// Sets a PVC's inherited labels and annotations; null removes a key.
         record Inherit(
-                PersistentVolumeClaim claim,
+                PersistentVolumeClaim pvc,
                 Map<String, @Nullable String> labels,
                 Map<String, @Nullable String> annotations)
                 implements Change {}
 
-        record Annotate(PersistentVolumeClaim claim, Map<String, String> annotations)
+        record Annotate(PersistentVolumeClaim pvc, Map<String, String> annotations)
                 implements Change {}
     }
 

@@ -21,7 +21,7 @@ final class ObjectPlan {
                 changes.addAll(objects.statefulSets());
             }
         }
-        changes.addAll(objects.claims());
+        changes.addAll(objects.pvcs());
         if (!changes.isEmpty()) {
             return new Step.ApplyObjects(changes);
         }

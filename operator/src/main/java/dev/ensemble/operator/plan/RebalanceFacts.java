@@ -9,7 +9,7 @@ import java.util.Map;
 /// @param enabled `spec.availability.rebalanceClients`
 /// @param mayAsk false soon after a member has rejected a request to start or stop
 /// @param runs the latest run that each member has coordinated, by myid. A member is missing if it
-///     does not respond, or its release cannot rebalance
+///   does not respond, or its release cannot rebalance
 public record RebalanceFacts(boolean enabled, boolean mayAsk, Map<Integer, Run> runs) {
     public static final RebalanceFacts DISABLED = new RebalanceFacts(false, true, Map.of());
 

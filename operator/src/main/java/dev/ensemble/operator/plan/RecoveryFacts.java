@@ -25,7 +25,7 @@ public record RecoveryFacts(
         @Nullable String lastRecovery,
         @Nullable String restoreInProgress,
         @Nullable String voterSetRecovery,
-        List<Claim> claims,
+        List<Pvc> pvcs,
         Set<String> pods,
         boolean scaledToZero) {
 
@@ -33,7 +33,7 @@ public record RecoveryFacts(
     ///
     /// @param recovery its annotation [Labels#RECOVERY]
     /// @param restoring its annotation [Labels#RESTORING]
-    public record Claim(
+    public record Pvc(
             String name, boolean deleted, @Nullable String recovery, @Nullable String restoring) {}
 
     String name() {
@@ -44,7 +44,7 @@ public record RecoveryFacts(
         return ensemble.specOrDefaults().firstMyid();
     }
 
-    List<String> claimsThat(Predicate<Claim> condition) {
-        return claims.stream().filter(condition).map(Claim::name).toList();
+    List<String> pvcsThat(Predicate<Pvc> condition) {
+        return pvcs.stream().filter(condition).map(Pvc::name).toList();
     }
 }

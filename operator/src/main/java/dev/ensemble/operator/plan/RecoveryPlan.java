@@ -175,7 +175,7 @@ public final class RecoveryPlan {
         /// The ensemble continues with the data of one member.
         ///
         /// @param basis the facts that the choice is based on, as text. Its hash is the id that a
-        ///     user approves, so different facts need a new approval
+        ///   user approves, so different facts need a new approval
         /// @param explanation the consequences, for the user who approves
         record ContinueWithMember(MemberData survivor, String basis, String explanation)
                 implements Choice {}
@@ -240,7 +240,7 @@ public final class RecoveryPlan {
     private static Choice choose(
             RecoveryFacts facts, List<MemberData> members, @Nullable Restore restore) {
         List<Integer> deleted =
-                facts.claimsThat(RecoveryFacts.Claim::deleted).stream()
+                facts.pvcsThat(RecoveryFacts.Pvc::deleted).stream()
                         .map(each -> Labels.ordinal(facts.name(), each))
                         .toList();
         for (MemberData each : members) {

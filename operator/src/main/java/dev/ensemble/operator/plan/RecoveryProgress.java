@@ -30,7 +30,7 @@ public record RecoveryProgress(
 
         /// Annotates PVCs in this order, then reports the status.
         record Annotate(
-                List<String> claims, Map<String, String> annotations, EnsembleRecoveryStatus status)
+                List<String> pvcs, Map<String, String> annotations, EnsembleRecoveryStatus status)
                 implements Step {}
 
         /// Starts the Job that replaces a member's data, unless it exists. [#afterJob] continues.
@@ -58,7 +58,7 @@ public record RecoveryProgress(
     }
 
     private Step restore(EnsembleSpec.FromBackup source) {
-        List<String> unmarked = facts.claimsThat(each -> !isThis(each.restoring()));
+        List<String> unmarked = facts.pvcsThat(each -> !isThis(each.restoring()));
         if (unmarked.isEmpty() && facts.pods().isEmpty() && facts.scaledToZero()) {
             return new Step.RunJob(
                     source,
@@ -91,22 +91,22 @@ public record RecoveryProgress(
     /// Both annotations change in one write. If a PVC lost the first without getting the second,
     /// its member could start with the data that the backup replaces.
     private Step startMembers() {
-        List<String> claims =
-                facts.claimsThat(each -> !isThis(each.recovery()) || isThis(each.restoring()));
-        return claims.isEmpty()
+        List<String> pvcs =
+                facts.pvcsThat(each -> !isThis(each.recovery()) || isThis(each.restoring()));
+        return pvcs.isEmpty()
                 ? recordDecision()
                 : new Step.Annotate(
-                        claims,
+                        pvcs,
                         Map.of(Labels.RECOVERY, decision.text(), Labels.RESTORING, ""),
                         recovering("the backup is restored; the members are being started"));
     }
 
     private Step recordDecision() {
-        List<String> claims =
-                facts.claimsThat(each ->
+        List<String> pvcs =
+                facts.pvcsThat(each ->
                         each.recovery() == null || each.recovery().compareTo(decision.text()) < 0);
-        if (!claims.isEmpty()) {
-            return new Step.Annotate(claims, Map.of(Labels.RECOVERY, decision.text()), status);
+        if (!pvcs.isEmpty()) {
+            return new Step.Annotate(pvcs, Map.of(Labels.RECOVERY, decision.text()), status);
         }
         return isThis(facts.voterSetRecovery()) && isReady(facts.ensemble().getStatus())
                 ? new Step.Report(

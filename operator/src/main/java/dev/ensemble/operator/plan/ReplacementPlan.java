@@ -85,13 +85,13 @@ public final class ReplacementPlan {
         if (wait != null) {
             return wait;
         }
-        if (next.myid() == leader.myid() && facts.goal().restarts().handOverFirst()) {
+        if (next.myid() == leader.myid() && facts.goal().restarts().transferFirst()) {
             Member successor =
                     facts.voters().stream()
                             .filter(each -> each.myid() != next.myid())
                             .min(RestartPlan.BEST_SUCCESSOR)
                             .orElseThrow();
-            return new Step.HandOver(
+            return new Step.TransferLeadership(
                     leader.myid(), successor.myid(), "the leader's volumes are replaced next");
         }
         return replace(facts, next, RestartMethod.EVICT);
@@ -185,7 +185,7 @@ public final class ReplacementPlan {
                         // The PVC that caused the replacement is deleted last, so that a crash in
                         // between does not lose the request.
                         .sorted(Comparator.comparing(each -> each.needsReplacement(facts.goal())))
-                        .map(each -> new Step.DeleteVolume(each.claim(), each.uid()))
+                        .map(each -> new Step.DeleteVolume(each.pvc(), each.uid()))
                         .toList(),
                 isRequested(member)
                         ? "requested by an annotation"

@@ -186,14 +186,14 @@ final class RestartPlan {
                             .formatted(next.name(), String.join(", ", damaged)));
         }
         boolean leads = next.myid() == leader.myid();
-        if (leads && !alone && facts.goal().restarts().handOverFirst()) {
+        if (leads && !alone && facts.goal().restarts().transferFirst()) {
             Optional<Member> successor =
                     facts.voters().stream()
                             .filter(each ->
                                     each.myid() != next.myid() && each.synced() && each.upToDate())
                             .min(BEST_SUCCESSOR);
             if (successor.isPresent()) {
-                return new Step.HandOver(
+                return new Step.TransferLeadership(
                         leader.myid(),
                         successor.get().myid(),
                         "the spec has changed, and the leader is the last to restart");

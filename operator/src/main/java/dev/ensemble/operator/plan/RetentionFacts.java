@@ -13,20 +13,20 @@ import java.util.List;
 /// @param mayAddFinalizer false until the Ensemble has taken over the PVCs that it found, and for a
 ///   while after the API server has denied the finalizer
 /// @param owningSets the StatefulSets whose retention policy lets Kubernetes delete PVCs
-/// @param ownedClaims the PVCs that Kubernetes would delete with a StatefulSet or pod
+/// @param ownedPvcs the PVCs that Kubernetes would delete with a StatefulSet or pod
 /// @param sets the Ensemble's StatefulSets, except those that are being deleted
 /// @param pods its pods, except those that are being deleted
-/// @param claims the PVCs with its ensemble id, except those that are being deleted
+/// @param pvcs the PVCs with its ensemble id, except those that are being deleted
 public record RetentionFacts(
         boolean deleteWithEnsemble,
         boolean hasFinalizer,
         boolean mayAddFinalizer,
         Deletion deletion,
         List<StatefulSet> owningSets,
-        List<PersistentVolumeClaim> ownedClaims,
+        List<PersistentVolumeClaim> ownedPvcs,
         List<StatefulSet> sets,
         List<Pod> pods,
-        List<PersistentVolumeClaim> claims) {
+        List<PersistentVolumeClaim> pvcs) {
 
     /// Facts that lead to no step.
     public static final RetentionFacts SETTLED =

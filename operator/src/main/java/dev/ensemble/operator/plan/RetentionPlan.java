@@ -19,8 +19,8 @@ public final class RetentionPlan {
             return facts.hasFinalizer() ? deleteData(facts) : null;
         }
         // Earlier releases passed `Delete` on to the StatefulSets.
-        if (!facts.owningSets().isEmpty() || !facts.ownedClaims().isEmpty()) {
-            return new Step.ReleaseVolumes(facts.owningSets(), facts.ownedClaims());
+        if (!facts.owningSets().isEmpty() || !facts.ownedPvcs().isEmpty()) {
+            return new Step.ReleaseVolumes(facts.owningSets(), facts.ownedPvcs());
         }
         boolean needsFinalizer = facts.deleteWithEnsemble() && facts.deletion() == Deletion.NONE;
         if (needsFinalizer == facts.hasFinalizer()
@@ -36,8 +36,8 @@ public final class RetentionPlan {
         if (!facts.sets().isEmpty()) {
             return new Step.DeleteStatefulSets(facts.sets());
         }
-        return facts.pods().isEmpty() && facts.claims().isEmpty()
+        return facts.pods().isEmpty() && facts.pvcs().isEmpty()
                 ? new Step.SetFinalizer(false)
-                : new Step.DeleteAllVolumes(facts.pods(), facts.claims());
+                : new Step.DeleteAllVolumes(facts.pods(), facts.pvcs());
     }
 }

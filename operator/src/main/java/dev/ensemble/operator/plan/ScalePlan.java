@@ -155,7 +155,8 @@ final class ScalePlan {
                 .filter(each -> facts.goalVoters().contains(each.myid()))
                 .min(RestartPlan.BEST_SUCCESSOR)
                 .<Step>map(each ->
-                        new Step.HandOver(leader.myid(), each.myid(), "the leader is removed"))
+                        new Step.TransferLeadership(
+                                leader.myid(), each.myid(), "the leader is removed"))
                 .orElseGet(() -> new Step.Wait("a member that stays and can lead"));
     }
 

@@ -18,9 +18,9 @@ public sealed interface Step {
     /// The next step has to wait for a condition.
     ///
     /// @param waitingFor human-readable conditions that must become true, the most important one
-    ///     first
+    ///   first
     /// @param planned whether the spec asks for this wait: for a maintenance window or a user's
-    ///     approval. It may last for days and needs no alert
+    ///   approval. It may last for days and needs no alert
     record Wait(List<String> waitingFor, boolean planned) implements Step {
         public Wait(List<String> waitingFor) {
             this(waitingFor, false);
@@ -95,7 +95,7 @@ public sealed interface Step {
     ///
     /// @param leader myid of the leader, which receives the request
     /// @param version version of the configuration that the decision is based on; the leader
-    ///     rejects the change on a mismatch
+    ///   rejects the change on a mismatch
     /// @param add myids
     /// @param remove myids
     record ChangeVoters(int leader, String version, List<Integer> add, List<Integer> remove)
@@ -114,7 +114,7 @@ public sealed interface Step {
     ///
     /// @param leader myid of the leader, which receives the request
     /// @param version version of the configuration that the decision is based on; the leader
-    ///     rejects the change on a mismatch
+    ///   rejects the change on a mismatch
     /// @param add myids
     /// @param remove myids
     record ChangeObservers(int leader, String version, List<Integer> add, List<Integer> remove)
@@ -130,7 +130,7 @@ public sealed interface Step {
     ///
     /// @param leader myid of the leader, which receives the request
     /// @param version version of the configuration that the decision is based on; the leader
-    ///     rejects the change on a mismatch
+    ///   rejects the change on a mismatch
     /// @param myids the members
     record RemoveClientPorts(int leader, String version, List<Integer> myids) implements Action {
         public RemoveClientPorts {
@@ -143,7 +143,7 @@ public sealed interface Step {
     /// @param from myid of the leader
     /// @param to myid of its successor
     /// @param reason human-readable text
-    record HandOver(int from, int to, String reason) implements Action {}
+    record TransferLeadership(int from, int to, String reason) implements Action {}
 
     /// Ask a member to spread the clients evenly, in the background.
     record StartRebalance(int myid, String id) implements Action {}
@@ -152,7 +152,7 @@ public sealed interface Step {
     record StopRebalance(int myid, String id) implements Action {}
 
     /// Expand a volume.
-    record GrowVolume(String claim, long bytes) implements Action {}
+    record GrowVolume(String pvc, long bytes) implements Action {}
 
     /// Delete a StatefulSet without its pods and recreate it, because size and class in its volume
     /// templates are immutable.
@@ -163,7 +163,7 @@ public sealed interface Step {
     /// Delete the volume of a removed member.
     ///
     /// @param uid uid of the PVC that the decision is about; a newer PVC of that name is left alone
-    record DeleteVolume(String claim, String uid) implements Action {}
+    record DeleteVolume(String pvc, String uid) implements Action {}
 
     /// Give a member new, empty volumes: remove its pod and delete its PVCs.
     ///
@@ -174,11 +174,11 @@ public sealed interface Step {
             String pod,
             @Nullable String uid,
             RestartMethod method,
-            List<DeleteVolume> claims,
+            List<DeleteVolume> pvcs,
             String reason)
             implements Action {
         public ReplaceVolumes {
-            claims = List.copyOf(claims);
+            pvcs = List.copyOf(pvcs);
         }
     }
 
@@ -188,7 +188,7 @@ public sealed interface Step {
 
     /// Set the retention policy of StatefulSets to `Retain`, then remove StatefulSets and pods from
     /// the owners of PVCs.
-    record ReleaseVolumes(List<StatefulSet> sets, List<PersistentVolumeClaim> claims)
+    record ReleaseVolumes(List<StatefulSet> sets, List<PersistentVolumeClaim> pvcs)
             implements Retention {}
 
     /// Add or remove the finalizer that keeps a deleted Ensemble until its PVCs are deleted.
@@ -198,7 +198,7 @@ public sealed interface Step {
     record DeleteStatefulSets(List<StatefulSet> sets) implements Retention {}
 
     /// Delete the PVCs of a deleted Ensemble, and the pods that would keep them in use.
-    record DeleteAllVolumes(List<Pod> pods, List<PersistentVolumeClaim> claims)
+    record DeleteAllVolumes(List<Pod> pods, List<PersistentVolumeClaim> pvcs)
             implements Retention {}
 
     /// How a pod is removed, so that the StatefulSet creates it again.

@@ -23,7 +23,7 @@ public final class VolumePlan {
         for (Member member : facts.allMembers()) {
             for (VolumeState volume : member.volumes()) {
                 if (!volume.deleting() && volume.isTooSmall(facts.goal())) {
-                    return new Step.GrowVolume(volume.claim(), facts.goal().bytes(volume.kind()));
+                    return new Step.GrowVolume(volume.pvc(), facts.goal().bytes(volume.kind()));
                 }
             }
         }
@@ -68,7 +68,7 @@ public final class VolumePlan {
                                 each.capacityBytes() > 0
                                         && each.capacityBytes() < each.requestedBytes())
                         .map(each ->
-                                each.claim()
+                                each.pvc()
                                         + " to grow"
                                         + (each.resizeProblem() == null
                                                 ? ""
@@ -126,7 +126,7 @@ public final class VolumePlan {
                             || facts.members().stream()
                                     .anyMatch(each -> each.myid() == myid && each.pod() != null);
             if (!used && !volume.deleting()) {
-                return new Step.DeleteVolume(volume.claim(), volume.uid());
+                return new Step.DeleteVolume(volume.pvc(), volume.uid());
             }
         }
         Facts.ObserverFacts observers = facts.observers();
@@ -138,7 +138,7 @@ public final class VolumePlan {
                             || observers.members().stream()
                                     .anyMatch(each -> each.myid() == myid && each.pod() != null);
             if (!used && !volume.deleting()) {
-                return new Step.DeleteVolume(volume.claim(), volume.uid());
+                return new Step.DeleteVolume(volume.pvc(), volume.uid());
             }
         }
         return null;

@@ -38,7 +38,7 @@ public record EnsembleObjects(
     /// Returns the objects of an ensemble.
     ///
     /// @throws InvalidSpecException if a part of the spec that is copied to a Kubernetes object is
-    ///     invalid there
+    ///   invalid there
     public static EnsembleObjects of(RenderContext context) throws InvalidSpecException {
         List<HasMetadata> base =
                 new ArrayList<>(

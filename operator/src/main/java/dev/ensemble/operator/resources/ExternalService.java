@@ -63,7 +63,7 @@ public final class ExternalService {
     ///
     /// @param there the Service as it is in the cluster
     /// @param nodes addresses of the nodes that run members; with a NodePort, any node forwards
-    ///     connections
+    ///   connections
     public static @Nullable String endpoint(
             RenderContext context, Service there, Collection<String> nodes) {
         ServicePort port =

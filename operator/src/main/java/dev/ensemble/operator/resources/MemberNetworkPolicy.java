@@ -28,7 +28,7 @@ public final class MemberNetworkPolicy {
     /// replaces an existing one if the operator lacks the permission to delete that.
     ///
     /// @throws InvalidSpecException if `spec.networkPolicy.clientsFrom` is invalid in a
-    ///     NetworkPolicy
+    ///   NetworkPolicy
     public static NetworkPolicy of(RenderContext context) throws InvalidSpecException {
         return new NetworkPolicyBuilder()
                 .withMetadata(context.metadata(context.name()))

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /// like `serve`.
 public final class MirrorSet {
     private static final String TLS = "zookeeper-tls";
-    private static final String FOLDER = "/etc/zookeeper-tls/";
+    private static final String DIRECTORY = "/etc/zookeeper-tls/";
     private static final String SASL = "zookeeper-sasl";
     private static final String SASL_DIRECTORY = "/etc/zookeeper-sasl/";
     private static final int READABLE_BY_GROUP = 0440;
@@ -73,7 +73,7 @@ public final class MirrorSet {
         Container server = Objects.requireNonNull(server(pod));
         server.setArgs(arguments);
         if (tls != null) {
-            mount(pod, server, files(tls), FOLDER + tls.secretName());
+            mount(pod, server, files(tls), DIRECTORY + tls.secretName());
         }
         if (sasl != null) {
             Volume files =
@@ -120,13 +120,13 @@ public final class MirrorSet {
     /// password keys, so that [#isOutdated] can detect from the arguments that a pod has different
     /// files.
     private static List<String> tlsOptions(EnsembleMigrationSpec.QuorumTls tls) {
-        String folder = FOLDER + tls.secretName() + "/";
+        String directory = DIRECTORY + tls.secretName() + "/";
         Map<String, String> keys = new LinkedHashMap<>();
-        keys.put("keyStore.location", folder + tls.keyStore());
-        keys.put("trustStore.location", folder + tls.trustStore());
+        keys.put("keyStore.location", directory + tls.keyStore());
+        keys.put("trustStore.location", directory + tls.trustStore());
         passwords(tls)
                 .forEach((store, password) ->
-                        keys.put(store + ".passwordPath", folder + path(password)));
+                        keys.put(store + ".passwordPath", directory + path(password)));
         if (!tls.hostnameVerification()) {
             keys.put("hostnameVerification", "false");
         }

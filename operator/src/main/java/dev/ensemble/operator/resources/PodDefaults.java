@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
 /// restart. So neither an operator upgrade nor a new default image restarts the members.
 ///
 /// @param templateVersion version of the pod template's layout, from [#FIRST_TEMPLATE] to
-///     [#NEWEST_TEMPLATE]
+///   [#NEWEST_TEMPLATE]
 /// @param repository repository of the server's image
 /// @param tag tag of the server's image
 /// @param pullPolicy when a node pulls the image
 /// @param hashKey key of the hash over secret settings, see [ZooCfg#restartHash(String)]; null if
-///     there is none yet. It is not recorded with the other values, because anyone who may read a
-///     StatefulSet would see it
+///   there is none yet. It is not recorded with the other values, because anyone who may read a
+///   StatefulSet would see it
 public record PodDefaults(
         int templateVersion,
         String repository,

@@ -107,11 +107,11 @@ public final class PodOverrides {
     private static void checkProtected(ObjectNode before, ObjectNode merged)
             throws InvalidSpecException {
         if (!before.path("restartPolicy").equals(merged.path("restartPolicy"))) {
-            throw refused("restartPolicy", "remove it: members are always restarted");
+            throw rejected("restartPolicy", "remove it: members are always restarted");
         }
         int grace = before.path("terminationGracePeriodSeconds").asInt();
         if (merged.path("terminationGracePeriodSeconds").asInt() < grace) {
-            throw refused("terminationGracePeriodSeconds", "use at least " + grace);
+            throw rejected("terminationGracePeriodSeconds", "use at least " + grace);
         }
         checkItems("", "volumes", before, merged);
         JsonNode name = JSON.getNodeFactory().textNode(SERVER);
@@ -120,7 +120,7 @@ public final class PodOverrides {
         String path = "containers[" + SERVER + "].";
         for (Map.Entry<String, String> each : PROTECTED.entrySet()) {
             if (!server.path(each.getKey()).equals(changed.path(each.getKey()))) {
-                throw refused(path + each.getKey(), each.getValue());
+                throw rejected(path + each.getKey(), each.getValue());
             }
         }
         for (String list : EXTENSIBLE) {
@@ -134,7 +134,7 @@ public final class PodOverrides {
         String key = Objects.requireNonNull(StrategicMerge.mergeKey(list));
         for (JsonNode each : before.path(list)) {
             if (!each.equals(StrategicMerge.item(merged.path(list), key, each.path(key)))) {
-                throw refused(
+                throw rejected(
                         "%s%s[%s]".formatted(path, list, each.path(key).asText()),
                         "remove it: the operator needs its own");
             }
@@ -145,7 +145,7 @@ public final class PodOverrides {
         return node == null ? MissingNode.getInstance() : node;
     }
 
-    private static InvalidSpecException refused(String field, String valid) {
+    private static InvalidSpecException rejected(String field, String valid) {
         return new InvalidSpecException(
                 FIELD + field, "is set by the operator and cannot be changed; " + valid);
     }

@@ -49,7 +49,7 @@ public record RenderContext(
     /// Facts about client access that are not in the spec.
     ///
     /// @param monitoringCommands whether `ruok`, `mntr` and `conf` are allowed by default. This is
-    ///     decided once, so that an upgrade opens nothing in an existing ensemble
+    ///   decided once, so that an upgrade opens nothing in an existing ensemble
     /// @param loadBalancers host names and IP addresses of the external Services
     public record ClientAccess(boolean monitoringCommands, List<String> loadBalancers) {
         public static final ClientAccess NONE = new ClientAccess(false, List.of());
@@ -68,15 +68,15 @@ public record RenderContext(
     /// The voters' StatefulSet.
     ///
     /// @param size number of voters' pods that should exist now, on the way to `spec.replicas`
-    /// @param claimTemplates PVC templates of the voters' StatefulSet
-    public record VoterSet(int size, Map<VolumeKind, ClaimTemplate> claimTemplates) {}
+    /// @param pvcTemplates PVC templates of the voters' StatefulSet
+    public record VoterSet(int size, Map<VolumeKind, PvcTemplate> pvcTemplates) {}
 
     /// The observers' StatefulSet.
     ///
     /// @param size number of observers' pods that should exist now, on the way to
     ///   `spec.observers.replicas`
-    /// @param claimTemplates its PVC templates
-    public record ObserverSet(int size, Map<VolumeKind, ClaimTemplate> claimTemplates) {}
+    /// @param pvcTemplates its PVC templates
+    public record ObserverSet(int size, Map<VolumeKind, PvcTemplate> pvcTemplates) {}
 
     /// Progress of the members from plaintext to TLS or back.
     ///
@@ -105,7 +105,7 @@ public record RenderContext(
             String ensembleId,
             @Nullable String bootstrappedAt,
             int size,
-            Map<VolumeKind, ClaimTemplate> claimTemplates,
+            Map<VolumeKind, PvcTemplate> pvcTemplates,
             OperatorDefaults defaults) {
         this(
                 name,
@@ -113,7 +113,7 @@ public record RenderContext(
                 uid,
                 spec,
                 new DataRecord(ensembleId, bootstrappedAt, null),
-                new VoterSet(size, claimTemplates),
+                new VoterSet(size, pvcTemplates),
                 new TlsState(TlsStage.target(name, spec), false),
                 null,
                 defaults,
@@ -132,8 +132,8 @@ public record RenderContext(
         return voterSet.size();
     }
 
-    public Map<VolumeKind, ClaimTemplate> claimTemplates() {
-        return voterSet.claimTemplates();
+    public Map<VolumeKind, PvcTemplate> pvcTemplates() {
+        return voterSet.pvcTemplates();
     }
 
     /// Values that the operator gives to every ensemble.
@@ -141,7 +141,7 @@ public record RenderContext(
     /// @param podDefaults defaults for the pod template
     /// @param operatorKeys PEM public keys with which members authenticate the operator
     /// @param operatorNamespace namespace of the operator, for the NetworkPolicy; empty if it runs
-    ///     outside the cluster
+    ///   outside the cluster
     /// @param peerTls whether members of new ensembles use TLS among each other by default
     public record OperatorDefaults(
             PodDefaults podDefaults,
@@ -239,8 +239,8 @@ public record RenderContext(
 
     /// Returns a copy with a different number of observer pods.
     public RenderContext withObservers(int nextSize) {
-        Map<VolumeKind, ClaimTemplate> volumes =
-                observerSet == null ? ClaimTemplate.of(spec) : observerSet.claimTemplates();
+        Map<VolumeKind, PvcTemplate> volumes =
+                observerSet == null ? PvcTemplate.of(spec) : observerSet.pvcTemplates();
         return with(size(), tls, new ObserverSet(nextSize, volumes));
     }
 
@@ -274,7 +274,7 @@ public record RenderContext(
                 uid,
                 spec,
                 data,
-                new VoterSet(nextSize, claimTemplates()),
+                new VoterSet(nextSize, pvcTemplates()),
                 nextTls,
                 nextObserverSet,
                 nextDefaults,

@@ -77,21 +77,21 @@ public final class StatefulSets {
             Map<String, String> selector,
             int firstMyid,
             int size,
-            Map<VolumeKind, ClaimTemplate> claimTemplates) {
+            Map<VolumeKind, PvcTemplate> pvcTemplates) {
         static MemberSet voters(RenderContext context) {
             return new MemberSet(
                     context.name(),
                     Labels.selector(context.name()),
                     context.spec().firstMyid(),
                     context.size(),
-                    context.claimTemplates());
+                    context.pvcTemplates());
         }
     }
 
     /// Returns the StatefulSet of the voters.
     ///
     /// @throws InvalidSpecException if resources, affinity or tolerations in the spec are invalid
-    ///     in a pod
+    ///   in a pod
     public static StatefulSet of(RenderContext context) throws InvalidSpecException {
         MemberSet voters = MemberSet.voters(context);
         PodTemplateSpec template = podTemplate(context, voters);
@@ -102,9 +102,9 @@ public final class StatefulSets {
     /// and labels.
     ///
     /// @param voters the StatefulSet of the voters. Both get the revision of its template: a change
-    ///     that restarts voters restarts observers, too
+    ///   that restarts voters restarts observers, too
     /// @throws InvalidSpecException if resources, affinity or tolerations in the spec are invalid
-    ///     in a pod
+    ///   in a pod
     static StatefulSet observers(
             RenderContext context, RenderContext.ObserverSet observers, StatefulSet voters)
             throws InvalidSpecException {
@@ -114,7 +114,7 @@ public final class StatefulSets {
                         Labels.observersOf(context.name()),
                         context.spec().observers().firstMyid(),
                         observers.size(),
-                        observers.claimTemplates());
+                        observers.pvcTemplates());
         return of(
                 context,
                 set,
@@ -158,7 +158,7 @@ public final class StatefulSets {
                                 .addToAnnotations(Labels.REVISION, revision)
                                 .endMetadata()
                                 .build())
-                .withVolumeClaimTemplates(claimTemplates(context, set))
+                .withVolumeClaimTemplates(pvcTemplates(context, set))
                 .endSpec()
                 .build();
     }
@@ -405,21 +405,20 @@ public final class StatefulSets {
     }
 
     /// Returns the templates of a voter's PVCs.
-    public static List<PersistentVolumeClaim> claimTemplates(RenderContext context) {
-        return claimTemplates(context, MemberSet.voters(context));
+    public static List<PersistentVolumeClaim> pvcTemplates(RenderContext context) {
+        return pvcTemplates(context, MemberSet.voters(context));
     }
 
-    private static List<PersistentVolumeClaim> claimTemplates(
-            RenderContext context, MemberSet set) {
-        return set.claimTemplates().entrySet().stream()
-                .map(each -> claimTemplate(context, set, each.getKey(), each.getValue()))
+    private static List<PersistentVolumeClaim> pvcTemplates(RenderContext context, MemberSet set) {
+        return set.pvcTemplates().entrySet().stream()
+                .map(each -> pvcTemplate(context, set, each.getKey(), each.getValue()))
                 .toList();
     }
 
     /// Returns a PVC template. It records the id of the ensemble, which identifies the data even
     /// after the `Ensemble` was deleted.
-    private static PersistentVolumeClaim claimTemplate(
-            RenderContext context, MemberSet set, VolumeKind kind, ClaimTemplate template) {
+    private static PersistentVolumeClaim pvcTemplate(
+            RenderContext context, MemberSet set, VolumeKind kind, PvcTemplate template) {
         ObjectMeta metadata =
                 new ObjectMetaBuilder()
                         .withName(kind.template())

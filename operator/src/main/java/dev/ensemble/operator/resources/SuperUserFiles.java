@@ -17,7 +17,7 @@ import java.util.Map;
 /// appears neither in the pod template nor in the ConfigMap, so a new password restarts no member.
 /// Pods also start while the Secret does not exist; members read it as soon as it does.
 final class SuperUserFiles {
-    private static final String FOLDER = "/etc/ensemble-superuser";
+    private static final String DIRECTORY = "/etc/ensemble-superuser";
     private static final String VOLUME = "superuser";
 
     private SuperUserFiles() {}
@@ -25,8 +25,8 @@ final class SuperUserFiles {
     static Map<String, String> settings(EnsembleSpec spec) {
         Map<String, String> lines = new LinkedHashMap<>();
         if (secret(spec) != null) {
-            lines.put("DigestAuthenticationProvider.superDigestFile", FOLDER + "/digest");
-            lines.put("DigestAuthenticationProvider.superPasswordFile", FOLDER + "/password");
+            lines.put("DigestAuthenticationProvider.superDigestFile", DIRECTORY + "/digest");
+            lines.put("DigestAuthenticationProvider.superPasswordFile", DIRECTORY + "/password");
         }
         return lines;
     }
@@ -52,7 +52,7 @@ final class SuperUserFiles {
                 : List.of(
                         new VolumeMountBuilder()
                                 .withName(VOLUME)
-                                .withMountPath(FOLDER)
+                                .withMountPath(DIRECTORY)
                                 .withReadOnly(true)
                                 .build());
     }

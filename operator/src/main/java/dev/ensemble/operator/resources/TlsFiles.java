@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /// with the passwords: that of its own pod. kubelet does not update a single mounted file, hence
 /// the passwords never change.
 final class TlsFiles {
-    private static final String FOLDER = "/etc/ensemble-tls/";
+    private static final String DIRECTORY = "/etc/ensemble-tls/";
     private static final String PEER = "peer";
     private static final String CLIENT = "client";
     private static final String TRUST = "trust";
@@ -68,14 +68,14 @@ final class TlsFiles {
             lines.put("sslQuorum", Boolean.toString(speaks));
             lines.put("portUnification", Boolean.toString(!only));
             lines.put("sslQuorumReloadCertFiles", "true");
-            String folder = FOLDER + (peers.ours() ? OWN : PEER);
+            String directory = DIRECTORY + (peers.ours() ? OWN : PEER);
             lines.put(
                     "ssl.quorum.keyStore.location",
-                    folder + (peers.ours() ? "/" + OWN_CERTIFICATE : "/tls.crt"));
+                    directory + (peers.ours() ? "/" + OWN_CERTIFICATE : "/tls.crt"));
             if (peers.ours() && privateKeys) {
-                lines.put("ssl.quorum.keyStore.passwordPath", FOLDER + PASSWORD);
+                lines.put("ssl.quorum.keyStore.passwordPath", DIRECTORY + PASSWORD);
             }
-            lines.put("ssl.quorum.trustStore.location", folder + "/ca.crt");
+            lines.put("ssl.quorum.trustStore.location", directory + "/ca.crt");
         }
         TlsStage.Side clients = stage.clients();
         if (clients.on()) {
@@ -88,19 +88,21 @@ final class TlsFiles {
             lines.put("ssl.clientAuth", asked.name().toLowerCase(Locale.ROOT));
             lines.put(
                     "ssl.keyStore.location",
-                    FOLDER
+                    DIRECTORY
                             + (clients.ours()
                                     ? OWN
                                             + "/"
                                             + (privateKeys ? OWN_CERTIFICATE : CLIENT_CERTIFICATE)
                                     : CLIENT + "/tls.crt"));
             if (clients.ours() && privateKeys) {
-                lines.put("ssl.keyStore.passwordPath", FOLDER + PASSWORD);
+                lines.put("ssl.keyStore.passwordPath", DIRECTORY + PASSWORD);
             }
             if (asked != ClientCertificate.None) {
                 lines.put(
                         "ssl.trustStore.location",
-                        FOLDER + (trustSecret(stage, spec) == null ? CLIENT : TRUST) + "/ca.crt");
+                        DIRECTORY
+                                + (trustSecret(stage, spec) == null ? CLIENT : TRUST)
+                                + "/ca.crt");
             }
         }
         return lines;
@@ -149,7 +151,7 @@ final class TlsFiles {
     private static VolumeMountBuilder mount(String name) {
         return new VolumeMountBuilder()
                 .withName("tls-" + name)
-                .withMountPath(FOLDER + name)
+                .withMountPath(DIRECTORY + name)
                 .withReadOnly(true);
     }
 

@@ -122,7 +122,7 @@ public final class ZnodeSecret {
     /// @param path of the znode
     /// @param password null if the application has none
     /// @param trusted PEM certificates of the CAs that clients must trust; null if the operator
-    ///     does not know them
+    ///   does not know them
     public static Secret of(
             EnsembleZnode resource,
             String name,

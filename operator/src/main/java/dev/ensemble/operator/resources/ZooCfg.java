@@ -28,7 +28,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// Kubernetes share one file.
 ///
 /// @param lines keys and values in the order of the file. `SpecRules` rejects values that a
-///     properties file would read differently, such as ones with a backslash
+///   properties file would read differently, such as ones with a backslash
 public record ZooCfg(Map<String, String> lines) {
     private static final List<String> NOT_HASHED_PREFIXES = List.of("server.", "group.", "weight.");
     private static final List<String> NOT_HASHED = List.of("bootstrap", "ensembleId", "version");
@@ -105,9 +105,9 @@ public record ZooCfg(Map<String, String> lines) {
                         "/run/ensemble/token",
                         "/etc/ensemble/" + MemberConfigMap.OPERATOR_KEYS);
 
-        HostSettings withDataDir(String folder) {
+        HostSettings withDataDir(String directory) {
             return new HostSettings(
-                    folder, adminAddress, adminPort, metricsPort, tokenFile, keysFile);
+                    directory, adminAddress, adminPort, metricsPort, tokenFile, keysFile);
         }
     }
 
@@ -213,7 +213,7 @@ public record ZooCfg(Map<String, String> lines) {
     /// safe to show to anyone who can read the pods.
     ///
     /// @param key mixed into the value of each secret, so that nobody without the key can guess a
-    ///     secret from the hash
+    ///   secret from the hash
     String restartHash(String key) {
         Map<String, String> visible = new LinkedHashMap<>(lines);
         visible.replaceAll((name, value) -> LiveKeys.isSecret(name) ? hmac(key, value) : value);

@@ -29,7 +29,7 @@ final class CertificateCondition {
         }
         List<String> expired = new ArrayList<>();
         List<String> expiring = new ArrayList<>();
-        List<String> refused = new ArrayList<>();
+        List<String> rejected = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
         for (Member member : facts.expectedMembers()) {
             Facts.MemberReport report = member.report();
@@ -47,8 +47,8 @@ final class CertificateCondition {
                 } else if (!now.isBefore(certificate.notAfter().minus(WARN_BEFORE))) {
                     expiring.add(until);
                 }
-                if (certificate.refusal() != null) {
-                    refused.add(member.name() + ": " + certificate.refusal());
+                if (certificate.rejection() != null) {
+                    rejected.add(member.name() + ": " + certificate.rejection());
                 }
             }
             if ((tls.current().peers().on() && peer == null)
@@ -61,10 +61,10 @@ final class CertificateCondition {
                     ConditionReason.CertificateExpired,
                     "Expired certificates: " + String.join("; ", expired));
         }
-        if (!refused.isEmpty()) {
+        if (!rejected.isEmpty()) {
             return ConditionState.falseBecause(
                     ConditionReason.CertificateRefused,
-                    "Changed certificate files are rejected by " + String.join("; ", refused));
+                    "Changed certificate files are rejected by " + String.join("; ", rejected));
         }
         if (!expiring.isEmpty()) {
             return ConditionState.falseBecause(

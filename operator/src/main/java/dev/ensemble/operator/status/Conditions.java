@@ -485,9 +485,9 @@ final class Conditions {
                             + " voters, delete these pods one at a time, each while all voters are"
                             + " in sync.");
         }
-        if (inputs.obstacles().resizeRefusal() != null) {
+        if (inputs.obstacles().resizeRejection() != null) {
             return ConditionState.falseBecause(
-                    ConditionReason.GrowthRefused, inputs.obstacles().resizeRefusal());
+                    ConditionReason.GrowthRefused, inputs.obstacles().resizeRejection());
         }
         List<Member> replacing = ReplacementPlan.candidates(facts);
         if (!replacing.isEmpty()) {
@@ -508,7 +508,7 @@ final class Conditions {
                                         && (each.capacityBytes() < each.requestedBytes()
                                                 || each.isTooSmall(facts.goal())))
                         .map(each ->
-                                each.claim()
+                                each.pvc()
                                         + (each.resizeProblem() == null
                                                 ? ""
                                                 : ": " + each.resizeProblem()))

@@ -44,7 +44,7 @@ public final class StatusReport {
     ///
     /// @param generation generation of the spec
     /// @param superUserSecret name of the Secret with the superuser's password; null if the spec
-    ///     names none
+    ///   names none
     /// @param backupSchedules the schedules that back up this ensemble
     /// @param metrics null if no member reported any
     public record Inputs(
@@ -64,12 +64,12 @@ public final class StatusReport {
     ///
     /// @param specProblems what is wrong with the spec; empty if it is valid
     /// @param diagnosis what stops the ensemble as a whole; null if nothing does
-    /// @param resizeRefusal why Kubernetes rejects the volume expansion; null if it does not
+    /// @param resizeRejection why Kubernetes rejects the volume expansion; null if it does not
     /// @param rotationWait what the CA rotation is waiting for; null if none is in progress
     public record Obstacles(
             List<String> specProblems,
             @Nullable Diagnosis diagnosis,
-            @Nullable String resizeRefusal,
+            @Nullable String resizeRejection,
             @Nullable String rotationWait) {}
 
     /// The identity and the source of the ensemble's data.
@@ -393,7 +393,7 @@ public final class StatusReport {
                 .anyMatch(each -> ReplacementPlan.isPossible(facts, each))) {
             return OperationType.ReplaceVolumes;
         }
-        if (step instanceof Step.HandOver) {
+        if (step instanceof Step.TransferLeadership) {
             return OperationType.MoveLeader;
         }
         boolean well = Plan.voterProblems(facts).isEmpty();
@@ -430,14 +430,15 @@ public final class StatusReport {
                             : "Adding observers " + change.add();
             case Step.RemoveClientPorts _ -> "Removing client ports from the configuration";
             case Step.AdvanceTls move -> "TLS: " + move.stage().says();
-            case Step.HandOver handOver -> "Transferring leadership to member " + handOver.to();
+            case Step.TransferLeadership transfer ->
+                    "Transferring leadership to member " + transfer.to();
             case Step.StartRebalance _ -> "Starting to rebalance the clients";
             case Step.StopRebalance _ -> "Stopping the rebalancing of the clients";
-            case Step.GrowVolume grow -> "Resizing " + grow.claim();
+            case Step.GrowVolume grow -> "Resizing " + grow.pvc();
             case Step.ReplaceStatefulSet _ ->
                     "Recreating the StatefulSet without restarting its pods";
             case Step.ReplaceVolumes replace -> "Replacing the volumes of " + replace.pod();
-            case Step.DeleteVolume delete -> "Deleting " + delete.claim();
+            case Step.DeleteVolume delete -> "Deleting " + delete.pvc();
             case Step.Retention _ -> "Applying spec.storage.retention.whenDeleted";
         };
     }

@@ -84,40 +84,40 @@ public final class CrdMain {
     ///
     /// @param args target directories: `crds`, and the copy in the operator's chart
     public static void main(String[] args) throws IOException {
-        for (String folder : args) {
+        for (String directory : args) {
             for (var file : FILES.entrySet()) {
-                Files.writeString(Path.of(folder, file.getKey()), definition(file.getValue()));
+                Files.writeString(Path.of(directory, file.getKey()), definition(file.getValue()));
             }
         }
     }
 
     /// Returns the CRD as YAML.
     static String definition(Class<? extends CustomResource<?, ?>> type) throws IOException {
-        Path folder = Files.createTempDirectory("crd");
+        Path directory = Files.createTempDirectory("crd");
         try {
             int written =
                     new CRDGenerator()
                             .customResourceClasses(type)
                             .forCRDVersions("v1")
                             .withPostProcessor(new SchemaCompletion())
-                            .inOutputDir(folder.toFile())
+                            .inOutputDir(directory.toFile())
                             .generate();
             if (written != 1) {
                 throw new IllegalStateException("expected one definition, got " + written);
             }
             String yaml;
-            try (var files = Files.list(folder)) {
+            try (var files = Files.list(directory)) {
                 yaml = Files.readString(files.findFirst().orElseThrow());
             }
             return "# Generated from operator/api by CrdMain.\n"
                     + yaml.substring(yaml.indexOf("apiVersion:"));
         } finally {
-            try (var files = Files.list(folder)) {
+            try (var files = Files.list(directory)) {
                 for (Path each : files.toList()) {
                     Files.delete(each);
                 }
             }
-            Files.delete(folder);
+            Files.delete(directory);
         }
     }
 

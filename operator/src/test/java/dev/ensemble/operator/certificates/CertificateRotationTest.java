@@ -39,7 +39,7 @@ final class CertificateRotationTest {
 
     /// The two Secrets, and members that load their mounted files at any time.
     private static final class SimulatedMembers {
-        private Map<String, String> authority = new TreeMap<>();
+        private Map<String, String> ca = new TreeMap<>();
         private Map<String, String> members = new TreeMap<>();
         private final Map<Integer, Map<String, String>> loaded = new TreeMap<>();
         private final List<String> changes = new ArrayList<>();
@@ -55,12 +55,12 @@ final class CertificateRotationTest {
                 CertificateRotation.Decision next =
                         CertificateRotation.next(
                                 MAKER,
-                                TlsSecrets.of(authority, members),
+                                TlsSecrets.of(ca, members),
                                 required,
                                 loadedCertificates(),
                                 now);
-                if (!next.secrets().authorityEntries().equals(authority)) {
-                    authority = next.secrets().authorityEntries();
+                if (!next.secrets().caEntries().equals(ca)) {
+                    ca = next.secrets().caEntries();
                 } else if (!next.secrets().memberEntries().equals(members)) {
                     members = next.secrets().memberEntries();
                 } else {
@@ -201,13 +201,13 @@ final class CertificateRotationTest {
     }
 
     @Test
-    void anAuthorityIsReplacedBeforeItExpires() {
+    void anCaIsReplacedBeforeItExpires() {
         SimulatedMembers simulation = new SimulatedMembers();
         simulation.settle();
         CertificateInfo first = simulation.trusted().getFirst();
         simulation.now =
-                BEGIN.plus(CertificateRotation.AUTHORITY_LIFE)
-                        .minus(CertificateRotation.RENEW_AUTHORITY_BEFORE)
+                BEGIN.plus(CertificateRotation.CA_LIFE)
+                        .minus(CertificateRotation.RENEW_CA_BEFORE)
                         .plusSeconds(1);
         simulation.settle();
         assertEquals(1, simulation.trusted().size());
@@ -248,7 +248,7 @@ final class CertificateRotationTest {
     }
 
     @Test
-    void clientsGetTimeToTrustTheNextAuthority() {
+    void clientsGetTimeToTrustTheNextCa() {
         SimulatedMembers simulation = new SimulatedMembers();
         simulation.settle();
         simulation.required = want("2026-02-01T00:00:00Z", Duration.ofHours(24));
@@ -262,11 +262,11 @@ final class CertificateRotationTest {
     }
 
     @Test
-    void aLostAuthorityIsReplacedWhileItIsStillTrusted() {
+    void aLostCaIsReplacedWhileItIsStillTrusted() {
         SimulatedMembers simulation = new SimulatedMembers();
         simulation.settle();
         CertificateInfo first = simulation.trusted().getFirst();
-        simulation.authority = new TreeMap<>();
+        simulation.ca = new TreeMap<>();
         simulation.reconcile(9);
         assertTrue(simulation.trusted().contains(first));
         assertEquals(first.subject(), SimulatedMembers.shown(1, simulation.members).issuer());
@@ -303,7 +303,7 @@ final class CertificateRotationTest {
                                     simulation.now.plus(Duration.ofDays(random.nextInt(400)));
                     case 2 -> {
                         if (random.nextInt(4) == 0 && simulation.trusted().size() == 1) {
-                            simulation.authority = new TreeMap<>();
+                            simulation.ca = new TreeMap<>();
                         }
                     }
                     case 3 -> simulation.loaded.remove(1 + random.nextInt(SIZE));

@@ -50,7 +50,7 @@ import java.util.concurrent.TimeUnit;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class KubeWriterTest {
     private static final String PODS = "/api/v1/namespaces/shop/pods/orders-0";
-    private static final String CLAIMS =
+    private static final String PVCS =
             "/api/v1/namespaces/shop/persistentvolumeclaims/data-orders-0";
     private static final String SETS = "/apis/apps/v1/namespaces/shop/statefulsets/orders";
 
@@ -173,7 +173,7 @@ final class KubeWriterTest {
     }
 
     @Test
-    void refusalByTheBudgetIsReturned() {
+    void rejectionByTheBudgetIsReturned() {
         server.expect()
                 .post()
                 .withPath(PODS + "/eviction")
@@ -188,7 +188,7 @@ final class KubeWriterTest {
     /// the pod that was read.
     @ParameterizedTest
     @CsvSource({"403, no", "404,", "409,", "500, no"})
-    void refusedEvictionsAreReturned(int code, @Nullable String says) {
+    void rejectedEvictionsAreReturned(int code, @Nullable String says) {
         server.expect()
                 .post()
                 .withPath(PODS + "/eviction")
@@ -338,7 +338,7 @@ final class KubeWriterTest {
         assertEquals(Drift.FOREIGN, new ServerSideApply(client).drift(ours, null));
     }
 
-    private static PersistentVolumeClaim claim() {
+    private static PersistentVolumeClaim pvc() {
         return new PersistentVolumeClaimBuilder()
                 .withNewMetadata()
                 .withName("data-orders-0")
@@ -356,35 +356,35 @@ final class KubeWriterTest {
 
     @ParameterizedTest
     @ValueSource(ints = {403, 422})
-    void refusedVolumeGrowthIsReturned(int code) {
-        server.expect().get().withPath(CLAIMS).andReturn(200, claim()).always();
+    void rejectedVolumeGrowthIsReturned(int code) {
+        server.expect().get().withPath(PVCS).andReturn(200, pvc()).always();
         server.expect()
                 .put()
-                .withPath(CLAIMS)
+                .withPath(PVCS)
                 .andReturn(code, status(code, "the class does not allow it"))
                 .always();
         server.expect()
                 .patch()
-                .withPath(CLAIMS)
+                .withPath(PVCS)
                 .andReturn(code, status(code, "the class does not allow it"))
                 .always();
-        assertEquals("the class does not allow it", cluster().growClaim(claim(), 2L << 30));
+        assertEquals("the class does not allow it", cluster().growPvc(pvc(), 2L << 30));
     }
 
     @Test
     void volumeClaimGrows() {
-        server.expect().get().withPath(CLAIMS).andReturn(200, claim()).always();
-        server.expect().put().withPath(CLAIMS).andReturn(200, claim()).always();
-        server.expect().patch().withPath(CLAIMS).andReturn(200, claim()).always();
-        assertNull(cluster().growClaim(claim(), 2L << 30));
+        server.expect().get().withPath(PVCS).andReturn(200, pvc()).always();
+        server.expect().put().withPath(PVCS).andReturn(200, pvc()).always();
+        server.expect().patch().withPath(PVCS).andReturn(200, pvc()).always();
+        assertNull(cluster().growPvc(pvc(), 2L << 30));
         String body = bodies();
         assertTrue(body.contains("2147483648"), body);
     }
 
     @Test
-    void claimWithAnotherUidIsNotDeleted() {
-        server.expect().get().withPath(CLAIMS).andReturn(200, claim()).always();
-        assertFalse(cluster().deleteClaim("shop", "data-orders-0", "another"));
+    void pvcWithAnotherUidIsNotDeleted() {
+        server.expect().get().withPath(PVCS).andReturn(200, pvc()).always();
+        assertFalse(cluster().deletePvc("shop", "data-orders-0", "another"));
         assertTrue(requests().stream().noneMatch(each -> each.startsWith("DELETE")));
     }
 

@@ -44,31 +44,31 @@ final class PodDiagnosisTest {
     }
 
     @Test
-    void refusalEndsWhenAPodIsCreated() {
-        Event refused = event("FailedCreate", "2026-11-21T15:36:46Z");
-        assertEquals(refused, PodDiagnosis.lastPodCreationRefusal(List.of(refused)));
+    void rejectionEndsWhenAPodIsCreated() {
+        Event rejected = event("FailedCreate", "2026-11-21T15:36:46Z");
+        assertEquals(rejected, PodDiagnosis.lastPodCreationRejection(List.of(rejected)));
         assertEquals(
-                refused,
-                PodDiagnosis.lastPodCreationRefusal(
-                        List.of(event("SuccessfulCreate", "2026-11-21T15:36:45Z"), refused)));
+                rejected,
+                PodDiagnosis.lastPodCreationRejection(
+                        List.of(event("SuccessfulCreate", "2026-11-21T15:36:45Z"), rejected)));
         assertNull(
-                PodDiagnosis.lastPodCreationRefusal(
-                        List.of(refused, event("SuccessfulCreate", "2026-11-21T15:36:47Z"))));
+                PodDiagnosis.lastPodCreationRejection(
+                        List.of(rejected, event("SuccessfulCreate", "2026-11-21T15:36:47Z"))));
         assertNull(
-                PodDiagnosis.lastPodCreationRefusal(
+                PodDiagnosis.lastPodCreationRejection(
                         List.of(event("SuccessfulCreate", "2026-11-21T15:36:47Z"))));
     }
 
     @Test
-    void quotaRefusalNamesTheSpecFields() {
-        String refusal =
+    void quotaRejectionNamesTheSpecFields() {
+        String rejection =
                 "pods \"orders-0\" is forbidden: failed quota: team: must specify limits.cpu for:"
                         + " server; requests.ephemeral-storage for: server";
         assertEquals(
-                refusal
+                rejection
                         + ". Set spec.resources.limits.cpu, such as 1;"
                         + " spec.resources.requests.ephemeral-storage, such as 1Gi",
-                PodDiagnosis.withSpecFields(refusal));
+                PodDiagnosis.withSpecFields(rejection));
         String exceeded = "exceeded quota: team, requested: limits.cpu=1, used: limits.cpu=9";
         assertEquals(exceeded, PodDiagnosis.withSpecFields(exceeded));
     }

@@ -17,8 +17,8 @@ import com.sun.net.httpserver.HttpServer;
 import dev.ensemble.operator.memberclient.EnsembleClient.MembershipChange;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
+import dev.ensemble.operator.memberclient.ZnodeClient.TenantRequest;
 import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
-import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeClaim;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -122,22 +122,22 @@ final class SignedRequestsTest {
 
     @Test
     void transfersLeadership() throws Exception {
-        assertInstanceOf(RequestOutcome.Done.class, client.handOver(root(), AUDIENCE, 2));
+        assertInstanceOf(RequestOutcome.Done.class, client.transferLeadership(root(), AUDIENCE, 2));
         assertEquals("/v1/leadership:transfer", path);
         assertEquals(JSON.readTree("{\"to\": 2}"), JSON.readTree(body));
     }
 
     @Test
-    void claimsAndDeletesZnodes() throws Exception {
+    void registersAndDeletesTenants() throws Exception {
         answer = "{\"done\": true}";
-        var claim =
-                new ZnodeClaim(
+        var pvc =
+                new TenantRequest(
                         "/a/b",
                         "a/b",
                         Map.of("digests", List.of("a.b:hash")),
                         true,
                         Map.of("znodes", 9L));
-        assertEquals(new ZnodeAnswer.Done(), client.claimZnode(root(), AUDIENCE, claim));
+        assertEquals(new ZnodeAnswer.Done(), client.registerTenant(root(), AUDIENCE, pvc));
         assertEquals("/v1/znodes", path);
         assertEquals(
                 JSON.readTree(
@@ -186,8 +186,8 @@ final class SignedRequestsTest {
         assertEquals(List.of(), client.listTenants(root(), AUDIENCE));
         code = 400;
         answer = "{\"reason\": \"watches is not known; valid are [path, owner]\"}";
-        var claim = new ZnodeClaim("/a", "a/b", Map.of(), false, tenant.limits());
-        assertEquals(new ZnodeAnswer.Unsupported(), client.claimZnode(root(), AUDIENCE, claim));
+        var pvc = new TenantRequest("/a", "a/b", Map.of(), false, tenant.limits());
+        assertEquals(new ZnodeAnswer.Unsupported(), client.registerTenant(root(), AUDIENCE, pvc));
     }
 
     @Test
@@ -202,7 +202,7 @@ final class SignedRequestsTest {
                         new MirrorStatus("mirroring", "zk-1:2888", 7L, "equal", false, null)),
                 client.askMirror(root()));
         assertEquals("/v1/mirror", path);
-        assertInstanceOf(RequestOutcome.Done.class, client.cutMirror(root(), AUDIENCE));
+        assertInstanceOf(RequestOutcome.Done.class, client.cutOver(root(), AUDIENCE));
         assertEquals("/v1/mirror:cut", path);
         code = 404;
         assertInstanceOf(MirrorAnswer.NoMirror.class, client.askMirror(root()));
@@ -216,17 +216,17 @@ final class SignedRequestsTest {
         String[] parts = token.substring("Bearer ".length()).split("\\.", -1);
         assertEquals(3, parts.length);
         assertEquals("{\"alg\":\"EdDSA\"}", text(parts[0]));
-        JsonNode claims = JSON.readTree(text(parts[1]));
-        assertEquals("id", claims.path("aud").asText());
-        assertEquals("orders-peers.shop.svc", claims.path("domain").asText());
-        assertEquals("POST", claims.path("method").asText());
-        assertEquals("/v1/members", claims.path("path").asText());
+        JsonNode pvcs = JSON.readTree(text(parts[1]));
+        assertEquals("id", pvcs.path("aud").asText());
+        assertEquals("orders-peers.shop.svc", pvcs.path("domain").asText());
+        assertEquals("POST", pvcs.path("method").asText());
+        assertEquals("/v1/members", pvcs.path("path").asText());
         assertEquals(
                 HexFormat.of()
                         .formatHex(
                                 MessageDigest.getInstance("SHA-256").digest(body.getBytes(UTF_8))),
-                claims.path("sha256").asText());
-        long life = claims.path("exp").asLong() - NOW.getEpochSecond();
+                pvcs.path("sha256").asText());
+        long life = pvcs.path("exp").asLong() - NOW.getEpochSecond();
         assertTrue(life > 0 && life <= 60, "lives " + life);
         Signature verifier = Signature.getInstance("Ed25519");
         verifier.initVerify(
@@ -247,22 +247,22 @@ final class SignedRequestsTest {
     }
 
     @Test
-    void aRefusalContainsTheReason() {
+    void aRejectionContainsTheReason() {
         code = 409;
         answer = "{\"reason\": \"another version\", \"version\": \"0x20\"}";
         RequestOutcome outcome = add();
         assertEquals(
-                "another version (HTTP status 409)", ((RequestOutcome.Refused) outcome).reason());
+                "another version (HTTP status 409)", ((RequestOutcome.Rejected) outcome).reason());
         code = 503;
         answer = "no JSON";
-        assertEquals("HTTP status 503", ((RequestOutcome.Refused) add()).reason());
+        assertEquals("HTTP status 503", ((RequestOutcome.Rejected) add()).reason());
     }
 
     @Test
     void withoutAnAnswerTheOutcomeIsUnknown() {
         URI nobody = root();
         server.stop(0);
-        RequestOutcome outcome = client.handOver(nobody, AUDIENCE, 2);
+        RequestOutcome outcome = client.transferLeadership(nobody, AUDIENCE, 2);
         assertInstanceOf(RequestOutcome.Unknown.class, outcome);
     }
 

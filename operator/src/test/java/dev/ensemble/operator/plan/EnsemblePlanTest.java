@@ -142,10 +142,9 @@ final class EnsemblePlanTest {
         "COMPLETE, false, Wait",
         "COMPLETE, true, MarkRestored"
     })
-    void noMemberStartsBeforeTheRestoreIsRecorded(Phase phase, boolean claimsExist, String step) {
+    void noMemberStartsBeforeTheRestoreIsRecorded(Phase phase, boolean pvcsExist, String step) {
         statefulSets = List.of(VOTERS);
-        bootstrap =
-                new BootstrapFacts.Restore(new JobState("restore", phase, ""), claimsExist, null);
+        bootstrap = new BootstrapFacts.Restore(new JobState("restore", phase, ""), pvcsExist, null);
         assertEquals(step, step().getClass().getSimpleName());
         assertEquals(phase == Phase.FAILED, decide().problem() != null);
     }

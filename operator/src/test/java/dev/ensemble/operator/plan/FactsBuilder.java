@@ -32,7 +32,7 @@ public final class FactsBuilder {
     private int survivor;
     private boolean manual;
     private boolean approved;
-    private boolean handOver;
+    private boolean transfer;
     private boolean hibernate;
     private boolean deleteVolumes;
     private @Nullable String closed;
@@ -254,8 +254,8 @@ public final class FactsBuilder {
         return updateLeader();
     }
 
-    FactsBuilder handOver() {
-        handOver = true;
+    FactsBuilder transferLeadership() {
+        transfer = true;
         return this;
     }
 
@@ -565,7 +565,7 @@ public final class FactsBuilder {
 
     /// Gives a member a peer certificate that expires at this time.
     public FactsBuilder withPeerCertificate(
-            int myid, String fingerprint, String notAfter, @Nullable String refused) {
+            int myid, String fingerprint, String notAfter, @Nullable String rejected) {
         Member m = Objects.requireNonNull(members.get(myid));
         MemberReport said = Objects.requireNonNull(m.report());
         members.put(
@@ -588,7 +588,7 @@ public final class FactsBuilder {
                                                 fingerprint,
                                                 Instant.parse(notAfter),
                                                 List.of(),
-                                                refused),
+                                                rejected),
                                         null),
                                 null,
                                 null,
@@ -698,7 +698,7 @@ public final class FactsBuilder {
                 new Facts.Goal(
                         wanted,
                         1,
-                        new Facts.RestartPolicy(manual, approved, closed, handOver, 10, 600),
+                        new Facts.RestartPolicy(manual, approved, closed, transfer, 10, 600),
                         hibernate,
                         volumes,
                         deleteVolumes,
@@ -742,7 +742,7 @@ public final class FactsBuilder {
                 myid,
                 v ->
                         new Facts.VolumeState(
-                                v.claim(),
+                                v.pvc(),
                                 v.uid(),
                                 v.ordinal(),
                                 v.requestedBytes(),
@@ -759,7 +759,7 @@ public final class FactsBuilder {
                 myid,
                 v ->
                         new Facts.VolumeState(
-                                v.claim(),
+                                v.pvc(),
                                 v.uid(),
                                 v.ordinal(),
                                 v.requestedBytes(),
@@ -775,7 +775,7 @@ public final class FactsBuilder {
                 myid,
                 v ->
                         new Facts.VolumeState(
-                                v.claim(),
+                                v.pvc(),
                                 v.uid(),
                                 v.ordinal(),
                                 v.requestedBytes(),

@@ -17,7 +17,7 @@ final class LeaderZonePlanTest {
     @Test
     void leadershipMovesIntoTheZone() {
         assertEquals(
-                new Step.HandOver(1, 3, "zone a is preferred for the leader"),
+                new Step.TransferLeadership(1, 3, "zone a is preferred for the leader"),
                 Plan.next(preferring(3).build()));
     }
 
@@ -42,7 +42,7 @@ final class LeaderZonePlanTest {
                         preferring(3).pendingConfiguration(),
                         FactsBuilder.of(3).inLeaderZone(false, 3))) {
             Step step = Plan.next(facts.build());
-            assertFalse(step instanceof Step.HandOver, step::toString);
+            assertFalse(step instanceof Step.TransferLeadership, step::toString);
         }
     }
 }

@@ -140,11 +140,11 @@ final class PlanTest {
                         "wait a majority of the voters to confirm"),
                 arguments(
                         "restart: the leader hands over to an updated member first",
-                        FactsBuilder.of(3).outdated(1).handOver(),
+                        FactsBuilder.of(3).outdated(1).transferLeadership(),
                         "hand over to 2"),
                 arguments(
                         "restart: the leader does not hand over to an outdated member",
-                        FactsBuilder.of(3).outdated(1, 2).leader(1).handOver(),
+                        FactsBuilder.of(3).outdated(1, 2).leader(1).transferLeadership(),
                         "EVICT e-1"),
                 arguments(
                         "restart: a single voter restarts although the leader calls it unsafe",
@@ -344,25 +344,25 @@ final class PlanTest {
                         "grow data-e-0"),
                 arguments(
                         "volumes: the StatefulSet is replaced after the claims",
-                        grownClaims(FactsBuilder.GB),
+                        grownPvcs(FactsBuilder.GB),
                         "replace"),
                 arguments(
                         "volumes: the StatefulSet is not replaced while a pod is being deleted",
-                        grownClaims(FactsBuilder.GB).terminating(2),
+                        grownPvcs(FactsBuilder.GB).terminating(2),
                         "wait e-1 to terminate"),
                 arguments(
                         "volumes: no step when all have the wanted size",
-                        grownClaims(2 * FactsBuilder.GB),
+                        grownPvcs(2 * FactsBuilder.GB),
                         "nothing"),
                 arguments(
                         "volumes: a slow resize does not block a restart",
-                        grownClaims(2 * FactsBuilder.GB)
+                        grownPvcs(2 * FactsBuilder.GB)
                                 .volume(2, 2 * FactsBuilder.GB, FactsBuilder.GB)
                                 .outdated(3),
                         "EVICT e-2"),
                 arguments(
                         "volumes: waits for a resize if there is nothing else to do",
-                        grownClaims(2 * FactsBuilder.GB)
+                        grownPvcs(2 * FactsBuilder.GB)
                                 .volume(2, 2 * FactsBuilder.GB, FactsBuilder.GB),
                         "wait data-e-1 to grow"),
                 arguments(
@@ -543,7 +543,7 @@ final class PlanTest {
                                 + " e-obs-0 to terminate"),
                 arguments(
                         "observers: volumes grow",
-                        grownClaims(2 * FactsBuilder.GB).observers(1),
+                        grownPvcs(2 * FactsBuilder.GB).observers(1),
                         "grow data-e-obs-0"),
                 arguments(
                         "observers: an unused volume is kept",
@@ -565,7 +565,7 @@ final class PlanTest {
     }
 
     /// PVCs that have already grown to 2 GB, with this size in the StatefulSet.
-    private static FactsBuilder grownClaims(long template) {
+    private static FactsBuilder grownPvcs(long template) {
         FactsBuilder facts = FactsBuilder.of(3).volumes(2 * FactsBuilder.GB, template);
         for (int myid = 1; myid <= 3; myid++) {
             facts.volume(myid, 2 * FactsBuilder.GB, 2 * FactsBuilder.GB);
@@ -597,12 +597,12 @@ final class PlanTest {
             case Step.ChangeObservers change ->
                     "observers add " + change.add() + " remove " + change.remove();
             case Step.RemoveClientPorts remove -> "no client ports " + remove.myids();
-            case Step.HandOver handOver -> "hand over to " + handOver.to();
+            case Step.TransferLeadership transfer -> "hand over to " + transfer.to();
             case Step.AdvanceTls move -> "tls " + move.stage().text();
-            case Step.GrowVolume grow -> "grow " + grow.claim();
+            case Step.GrowVolume grow -> "grow " + grow.pvc();
             case Step.ReplaceStatefulSet(boolean observers) ->
                     observers ? "replace that of the observers" : "replace";
-            case Step.DeleteVolume delete -> "delete " + delete.claim();
+            case Step.DeleteVolume delete -> "delete " + delete.pvc();
             case Step.Action other -> throw new AssertionError("not a step for members: " + other);
         };
     }
@@ -633,9 +633,15 @@ final class PlanTest {
 
     @Test
     void successorIsAMemberThatReachesAllOthers() {
-        Step step = Plan.next(FactsBuilder.of(5).handOver().outdated(1).partitioned(2, 3).build());
+        Step step =
+                Plan.next(
+                        FactsBuilder.of(5)
+                                .transferLeadership()
+                                .outdated(1)
+                                .partitioned(2, 3)
+                                .build());
         assertEquals(
-                new Step.HandOver(
+                new Step.TransferLeadership(
                         1, 4, "the spec has changed, and the leader is the last to restart"),
                 step);
     }

@@ -77,7 +77,7 @@ final class RebalancePlanTest {
     }
 
     @Test
-    void nothingStartsWithoutTheFieldOrWithAnEarlierReleaseOrAfterARefusal() {
+    void nothingStartsWithoutTheFieldOrWithAnEarlierReleaseOrAfterARejection() {
         assertNull(RebalancePlan.next(QUIET, new RebalanceFacts(false, true, runs(NONE))));
         assertNull(RebalancePlan.next(QUIET, new RebalanceFacts(true, true, Map.of(1, NONE))));
         assertNull(RebalancePlan.next(QUIET, new RebalanceFacts(true, false, runs(NONE))));

@@ -67,7 +67,7 @@ final class ReplacementPlanTest {
                         "EVICT e-obs-0 [data-e-obs-0]"),
                 arguments(
                         "the leader hands over",
-                        FactsBuilder.of(3).replacementRequested(1).handOver(),
+                        FactsBuilder.of(3).replacementRequested(1).transferLeadership(),
                         "HandOver"),
                 arguments(
                         "or is evicted with RestartLast",
@@ -188,9 +188,7 @@ final class ReplacementPlanTest {
                             .formatted(
                                     replace.uid() == null ? "NO POD" : replace.method(),
                                     replace.pod(),
-                                    replace.claims().stream()
-                                            .map(Step.DeleteVolume::claim)
-                                            .toList());
+                                    replace.pvcs().stream().map(Step.DeleteVolume::pvc).toList());
         } else if (step instanceof Step.Wait wait) {
             actual = "wait " + wait.waitingFor().getFirst();
         } else {

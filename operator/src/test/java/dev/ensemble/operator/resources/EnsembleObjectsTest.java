@@ -110,7 +110,7 @@ final class EnsembleObjectsTest {
                 "id-of-the-ensemble",
                 bootstrapped,
                 read.replicas(),
-                ClaimTemplate.of(read),
+                PvcTemplate.of(read),
                 new RenderContext.OperatorDefaults(
                         "ensemble-server", "0.1.0", null, "PEM\n", "ensemble-system"));
     }

@@ -46,7 +46,7 @@ final class PodOverridesTest {
                 "id",
                 null,
                 3,
-                ClaimTemplate.of(spec),
+                PvcTemplate.of(spec),
                 new RenderContext.OperatorDefaults(defaults, "PEM", "").withCluster(cluster));
     }
 
@@ -143,8 +143,8 @@ final class PodOverridesTest {
                         + " containers[server].volumeMounts[/var/lib/ensemble]",
             })
     void protectedFieldsAreNamed(String pod, String field) {
-        InvalidSpecException refused = assertThrows(InvalidSpecException.class, () -> member(pod));
-        assertEquals("spec.podTemplate.spec." + field, refused.problem().field());
+        InvalidSpecException rejected = assertThrows(InvalidSpecException.class, () -> member(pod));
+        assertEquals("spec.podTemplate.spec." + field, rejected.problem().field());
     }
 
     @Test

@@ -96,11 +96,11 @@ final class SpecOptionsTest {
     @Test
     void keysThatLeaveTheSpecAreRemovedAndForeignOnesStay() {
         var before = new ExtraMetadata(Map.of("a", "1", "b", "1"), Map.of("note", "x"));
-        ObjectMeta claim =
+        ObjectMeta pvc =
                 before.tracked().addTo(new ObjectMetaBuilder().addToLabels("foreign", "1").build());
-        assertTrue(before.changesFor(claim).isEmpty());
+        assertTrue(before.changesFor(pvc).isEmpty());
         ExtraMetadata.Changes changes =
-                new ExtraMetadata(Map.of("a", "2"), Map.of()).changesFor(claim);
+                new ExtraMetadata(Map.of("a", "2"), Map.of()).changesFor(pvc);
         assertEquals("{a=2, b=null}", changes.labels().toString());
         assertEquals(
                 "{ensemble.dev/inherited-annotations=null, ensemble.dev/inherited-labels=a,"
@@ -145,7 +145,7 @@ final class SpecOptionsTest {
     }
 
     @Test
-    void ephemeralStorageHasNoClaimsAndMayFormAgain() throws InvalidSpecException {
+    void ephemeralStorageHasNoPvcsAndMayFormAgain() throws InvalidSpecException {
         RenderContext context = Specs.context("storage: {type: Ephemeral, log: {size: 1Gi}}");
         StatefulSet set = StatefulSets.of(context);
         assertEquals(List.of(), set.getSpec().getVolumeClaimTemplates());

@@ -29,7 +29,7 @@ public final class Specs {
                         "id",
                         "2026-01-01T00:00:00Z",
                         spec.replicas(),
-                        ClaimTemplate.of(spec),
+                        PvcTemplate.of(spec),
                         new RenderContext.OperatorDefaults(pods, "PEM", ""))
                 .withObservers(spec.observers().replicas());
     }

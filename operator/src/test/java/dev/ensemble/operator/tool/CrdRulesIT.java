@@ -246,10 +246,10 @@ final class CrdRulesIT {
                 "{podTemplate: {metadata: {annotations: {ensemble.dev/revision: x}}}}              "
                         + "                  | set by the operator"
             })
-    void invalidSpecIsRefusedWithTheMessageOfTheRule(String spec, String says) {
-        var refusal = assertThrows(KubernetesClientException.class, () -> dryRun("orders", spec));
-        assertEquals(422, refusal.getCode(), refusal::getMessage);
-        assertTrue(text(refusal).contains(says), refusal::getMessage);
+    void invalidSpecIsRejectedWithTheMessageOfTheRule(String spec, String says) {
+        var rejection = assertThrows(KubernetesClientException.class, () -> dryRun("orders", spec));
+        assertEquals(422, rejection.getCode(), rejection::getMessage);
+        assertTrue(text(rejection).contains(says), rejection::getMessage);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -327,9 +327,9 @@ final class CrdRulesIT {
         "1orders",
         "orders.shop",
     })
-    void invalidNamesAreRefused(String name) {
-        var refusal = assertThrows(KubernetesClientException.class, () -> dryRun(name, "{}"));
-        assertTrue(text(refusal).contains("at most 45 characters"), refusal::getMessage);
+    void invalidNamesAreRejected(String name) {
+        var rejection = assertThrows(KubernetesClientException.class, () -> dryRun(name, "{}"));
+        assertTrue(text(rejection).contains("at most 45 characters"), rejection::getMessage);
     }
 
     @Test
@@ -373,11 +373,11 @@ final class CrdRulesIT {
                         + " {fromZooKeeper: {servers: 1, claims: [{name: b}]}}} | only"
                         + " at creation"
             })
-    void changesOfImmutableFieldsAreRefused(String before, String after, String says) {
+    void changesOfImmutableFieldsAreRejected(String before, String after, String says) {
         try {
             apply(before);
-            var refusal = assertThrows(KubernetesClientException.class, () -> apply(after));
-            assertTrue(text(refusal).contains(says), refusal::getMessage);
+            var rejection = assertThrows(KubernetesClientException.class, () -> apply(after));
+            assertTrue(text(rejection).contains(says), rejection::getMessage);
             assertDoesNotThrow(() -> apply(before), "the same is taken");
         } finally {
             resource("changes", before).delete();
@@ -396,12 +396,12 @@ final class CrdRulesIT {
                 "{ensemble: orders, approvedPlan: yes}      | spec.approvedPlan",
                 "{ensemble: orders, approvedPlan: 'ABCDEF012345'} | spec.approvedPlan"
             })
-    void invalidRecoveryIsRefused(String spec, String says) {
-        var refusal =
+    void invalidRecoveryIsRejected(String spec, String says) {
+        var rejection =
                 assertThrows(
                         KubernetesClientException.class,
                         () -> resource("EnsembleRecovery", "after", spec).dryRun().create());
-        assertTrue(text(refusal).contains(says), refusal::getMessage);
+        assertTrue(text(rejection).contains(says), rejection::getMessage);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -418,11 +418,11 @@ final class CrdRulesIT {
             })
     void backupNeedsExactlyOneDestination(String destination, String says) {
         String spec = "{ensemble: orders, destination: %s}".formatted(destination);
-        var refusal =
+        var rejection =
                 assertThrows(
                         KubernetesClientException.class,
                         () -> resource("EnsembleBackup", "now", spec).dryRun().create());
-        assertTrue(text(refusal).contains(says), refusal::getMessage);
+        assertTrue(text(rejection).contains(says), rejection::getMessage);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -459,12 +459,12 @@ final class CrdRulesIT {
                 "{ensembleRef: {name: a}, overlap: soon}             | spec.overlap",
                 "{ensembleRef: {name: a}, rotatedAt: now}            | spec.rotatedAt"
             })
-    void invalidZnodeIsRefused(String spec, String says) {
-        var refusal =
+    void invalidZnodeIsRejected(String spec, String says) {
+        var rejection =
                 assertThrows(
                         KubernetesClientException.class,
                         () -> resource("EnsembleZnode", "solr", spec).dryRun().create());
-        assertTrue(text(refusal).contains(says), refusal::getMessage);
+        assertTrue(text(rejection).contains(says), rejection::getMessage);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -485,8 +485,9 @@ final class CrdRulesIT {
                     applyZnode(
                             "{ensembleRef: {name: a}, quota: {znodes: 9, data: 2Gi}, reclaimPolicy:"
                                     + " Delete, overlap: 0s, rotatedAt: '2026-01-01T00:00:00Z'}"));
-            var refusal = assertThrows(KubernetesClientException.class, () -> applyZnode(after));
-            assertTrue(text(refusal).contains(says + " cannot be changed"), refusal::getMessage);
+            var rejection = assertThrows(KubernetesClientException.class, () -> applyZnode(after));
+            assertTrue(
+                    text(rejection).contains(says + " cannot be changed"), rejection::getMessage);
         } finally {
             znode.delete();
         }
@@ -513,12 +514,12 @@ final class CrdRulesIT {
                 "{ensembleRef: {name: a}, from: {statefulSet: zk}, approvedPlan: yes}"
                         + "                                              | approvedPlan"
             })
-    void invalidMigrationIsRefused(String spec, String says) {
-        var refusal =
+    void invalidMigrationIsRejected(String spec, String says) {
+        var rejection =
                 assertThrows(
                         KubernetesClientException.class,
                         () -> resource("EnsembleMigration", "move", spec).dryRun().create());
-        assertTrue(text(refusal).contains(says), refusal::getMessage);
+        assertTrue(text(rejection).contains(says), rejection::getMessage);
     }
 
     @Test
@@ -529,14 +530,14 @@ final class CrdRulesIT {
         try {
             migration.create();
             assertDoesNotThrow(() -> applyMigration(spec + ", approvedPlan: 0123456789ab}"));
-            var refusal =
+            var rejection =
                     assertThrows(
                             KubernetesClientException.class,
                             () ->
                                     applyMigration(
                                             "{ensembleRef: {name: a}, from: {servers: ['a:1:2',"
                                                     + " 'b:1:2']}}"));
-            assertTrue(text(refusal).contains("cannot be changed"), refusal::getMessage);
+            assertTrue(text(rejection).contains("cannot be changed"), rejection::getMessage);
         } finally {
             migration.delete();
         }
@@ -563,7 +564,7 @@ final class CrdRulesIT {
                             .fieldManager("rules-it")
                             .forceConflicts()
                             .serverSideApply());
-            var refusal =
+            var rejection =
                     assertThrows(
                             KubernetesClientException.class,
                             () ->
@@ -571,7 +572,7 @@ final class CrdRulesIT {
                                             .fieldManager("rules-it")
                                             .forceConflicts()
                                             .serverSideApply());
-            assertTrue(text(refusal).contains("cannot be changed"), refusal::getMessage);
+            assertTrue(text(rejection).contains("cannot be changed"), rejection::getMessage);
             var added =
                     assertThrows(
                             KubernetesClientException.class,
@@ -655,7 +656,7 @@ final class CrdRulesIT {
         resource("changes", spec).fieldManager("rules-it").forceConflicts().serverSideApply();
     }
 
-    private static String text(KubernetesClientException refusal) {
-        return refusal.getMessage() == null ? "" : refusal.getMessage();
+    private static String text(KubernetesClientException rejection) {
+        return rejection.getMessage() == null ? "" : rejection.getMessage();
     }
 }

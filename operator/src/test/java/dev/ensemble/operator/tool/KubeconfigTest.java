@@ -14,7 +14,7 @@ import java.nio.file.Path;
 final class KubeconfigTest {
     private static final String FILE = "kubeconfig";
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     @AfterEach
     void clear() {
@@ -25,7 +25,7 @@ final class KubeconfigTest {
     private void load(String cluster) throws IOException {
         Path file =
                 Files.writeString(
-                        folder.resolve(FILE),
+                        directory.resolve(FILE),
                         """
                         apiVersion: v1
                         kind: Config

@@ -9,8 +9,8 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.ConfigKeys;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.http.JsonObject;
+import dev.ensemble.server.loop.Checkpointer;
 import dev.ensemble.server.loop.MemberStatus;
-import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.status.CompatStatus;
@@ -180,9 +180,9 @@ public final class AdminReports {
     }
 
     void lastSnapshot(JsonObject json, MemberStatus status) {
-        StateFlusher stateFlusher = statusSource.stateFlusher();
-        json.put("zxid", Long.toHexString(stateFlusher.storedZxid()))
-                .put("timestamp", stateFlusher.storedSeconds());
+        Checkpointer checkpointer = statusSource.checkpointer();
+        json.put("zxid", Long.toHexString(checkpointer.storedZxid()))
+                .put("timestamp", checkpointer.storedSeconds());
     }
 
     static void observers(JsonObject json, MemberStatus status) {

@@ -27,9 +27,9 @@ public final class AdminToken {
     /// Writes a new token to a file that only this user can read, and returns the token.
     public static String write(Path file) throws IOException {
         String token = newSecret();
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder != null) {
-            Files.createDirectories(folder);
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory != null) {
+            Files.createDirectories(directory);
         }
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(fresh);

@@ -129,7 +129,7 @@ public final class Authenticator {
         String reason =
                 operatorTokens == null
                         ? "the token is wrong, or comes from another host"
-                        : operatorTokens.refusal(
+                        : operatorTokens.rejection(
                                 token,
                                 ensembleId.get(),
                                 request.method(),

@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /// Handles the routes that change the leader, the membership or the feature level: translates JSON
-/// into an input for the member, and its answer into JSON. [ClaimHandler] does the same for
+/// into an input for the member, and its answer into JSON. [TenantHandler] does the same for
 /// tenants. Thread-safe.
 public final class ChangeHandler {
     /// Timeout for the member's answer. A change that no quorum commits stays pending, and the
@@ -58,11 +58,17 @@ public final class ChangeHandler {
         addChange(router, Route.TRANSFER, ChangeHandler::transfer);
         addChange(router, Route.MEMBERS, ChangeHandler::members);
         addChange(router, Route.FEATURE_LEVEL, _ -> Input.RaiseFeatureLevel::new);
-        add(router, Route.PUT_TENANT, (running, body) -> new ClaimHandler(running).put(body));
-        add(router, Route.LIMIT_TENANT, (running, body) -> new ClaimHandler(running).limit(body));
-        add(router, Route.REVOKE_TENANT, (running, body) -> new ClaimHandler(running).revoke(body));
-        add(router, Route.DELETE_TENANT, (running, body) -> new ClaimHandler(running).delete(body));
-        add(router, Route.LIST_TENANTS, (running, _) -> new ClaimHandler(running).list());
+        add(router, Route.PUT_TENANT, (running, body) -> new TenantHandler(running).put(body));
+        add(router, Route.LIMIT_TENANT, (running, body) -> new TenantHandler(running).limit(body));
+        add(
+                router,
+                Route.REVOKE_TENANT,
+                (running, body) -> new TenantHandler(running).revoke(body));
+        add(
+                router,
+                Route.DELETE_TENANT,
+                (running, body) -> new TenantHandler(running).delete(body));
+        add(router, Route.LIST_TENANTS, (running, _) -> new TenantHandler(running).list());
     }
 
     private void addChange(
@@ -105,14 +111,15 @@ public final class ChangeHandler {
 
     static HttpServer.Response response(AdminAnswer answer) {
         return switch (answer) {
-            case AdminAnswer.HandedOver(int leader) -> HttpServer.Response.json(new Leader(leader));
+            case AdminAnswer.Transferred(int leader) ->
+                    HttpServer.Response.json(new Leader(leader));
             case AdminAnswer.MembershipChanged(QuorumConfig ensemble) ->
                     HttpServer.Response.json(StatusReport.configuration(ensemble, false));
-            case AdminAnswer.ClaimChanged _, AdminAnswer.Edited _ ->
+            case AdminAnswer.TenantChanged _, AdminAnswer.Edited _ ->
                     HttpServer.Response.json(new Done(true));
-            case AdminAnswer.Refused(String reason, long version) -> refused(reason, version);
-            case AdminAnswer.HandOverFailed(String reason, long version) ->
-                    refused(reason, version);
+            case AdminAnswer.Rejected(String reason, long version) -> rejected(reason, version);
+            case AdminAnswer.TransferFailed(String reason, long version) ->
+                    rejected(reason, version);
             case AdminAnswer.NotLeader(String reason, int leader) ->
                     HttpServer.Response.json(
                             503,
@@ -122,7 +129,7 @@ public final class ChangeHandler {
         };
     }
 
-    private static HttpServer.Response refused(String reason, long version) {
+    private static HttpServer.Response rejected(String reason, long version) {
         return HttpServer.Response.json(
                 409, new JsonObject().put("reason", reason).put("version", Zxid.text(version)));
     }
@@ -131,7 +138,7 @@ public final class ChangeHandler {
         Object to = body.get("to");
         int successor = to == null ? 0 : myid("to", to);
         long version = version(body.get("version"));
-        return requestId -> new Input.HandOver(requestId, successor, version);
+        return requestId -> new Input.TransferLeadership(requestId, successor, version);
     }
 
     private static LongFunction<Input> members(Map<String, Object> body) {

@@ -41,17 +41,17 @@ final class HostCheck {
     /// Returns the response for a browser that used an unknown name, or else null.
     ///
     /// Every browser sends `Accept-Language`, and a page cannot remove that header.
-    HttpServer.@Nullable Response browserRefusal(HttpServer.Request request) {
-        return request.header("accept-language") == null ? null : refusal(request);
+    HttpServer.@Nullable Response browserRejection(HttpServer.Request request) {
+        return request.header("accept-language") == null ? null : rejection(request);
     }
 
-    /// Like [#browserRefusal], for routes that trust callers on this host. These callers must use a
-    /// known name even if they do not look like a browser.
-    HttpServer.@Nullable Response commandRefusal(HttpServer.Request request) {
-        return request.isFromThisHost() ? refusal(request) : browserRefusal(request);
+    /// Like [#browserRejection], for routes that trust callers on this host. These callers must use
+    /// a known name even if they do not look like a browser.
+    HttpServer.@Nullable Response commandRejection(HttpServer.Request request) {
+        return request.isFromThisHost() ? rejection(request) : browserRejection(request);
     }
 
-    private HttpServer.@Nullable Response refusal(HttpServer.Request request) {
+    private HttpServer.@Nullable Response rejection(HttpServer.Request request) {
         String header = request.header("host");
         if (header == null || request.isEncrypted() || isKnown(hostName(header))) {
             return null;

@@ -50,7 +50,7 @@ final class OperatorTokens {
     /// Returns why the token does not allow the request; null if it does.
     ///
     /// @param audience id of the ensemble; null if it is not known yet, and then no token is valid
-    @Nullable String refusal(
+    @Nullable String rejection(
             String token, @Nullable String audience, String method, String path, byte[] body) {
         String[] parts = token.split("\\.", -1);
         if (parts.length != 3) {

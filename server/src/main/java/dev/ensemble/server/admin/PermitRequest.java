@@ -12,7 +12,7 @@ import java.util.Map;
 /// @param seconds how long the permit is valid
 /// @param write whether the holder of a console permit may change znodes
 /// @param reusable whether the secret of a console permit works without an exchange. This is for
-///     programs that keep it private, not for links
+///   programs that keep it private, not for links
 /// @param rebalance whether the holder of a console permit may move clients
 record PermitRequest(
         String sha256, int seconds, boolean write, boolean reusable, boolean rebalance) {

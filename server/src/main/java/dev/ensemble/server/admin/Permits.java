@@ -26,7 +26,7 @@ final class Permits {
 
     /// @param issued its hash still identifies the permit for a renewal after the exchange
     /// @param exchangedHash hash of the secret that replaced the issued one; null before the
-    ///     exchange
+    ///   exchange
     record Permit(
             Purpose purpose,
             PermitRequest issued,

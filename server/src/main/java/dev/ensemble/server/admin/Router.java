@@ -108,9 +108,9 @@ public final class Router {
     private @Nullable Response checkHost(Permission permission, Request request) {
         return switch (permission) {
             case PROBE, LOCAL_TOKEN, TOKEN, BACKUP -> null;
-            case COMMAND -> hostCheck.commandRefusal(request);
+            case COMMAND -> hostCheck.commandRejection(request);
             case PUBLIC, ISSUER, LINK, LIMITED, TRUSTED, FULL, MANAGER ->
-                    hostCheck.browserRefusal(request);
+                    hostCheck.browserRejection(request);
         };
     }
 

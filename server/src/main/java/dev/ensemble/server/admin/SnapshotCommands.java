@@ -99,13 +99,13 @@ final class SnapshotCommands {
     }
 
     private HttpServer.Response writeSnapshot(Tree tree, boolean streaming) {
-        Path folder = statusSource.config().dataDir();
+        Path directory = statusSource.config().dataDir();
         try {
-            if (!streaming && keptSnapshots(folder) >= MAX_KEPT) {
+            if (!streaming && keptSnapshots(directory) >= MAX_KEPT) {
                 return AdminCommands.failure(
                         503,
                         "snapshot",
-                        folder
+                        directory
                                 + " has "
                                 + MAX_KEPT
                                 + " snapshots already: move or delete some of its files"
@@ -113,7 +113,7 @@ final class SnapshotCommands {
             }
             Path file =
                     Files.createTempFile(
-                            folder,
+                            directory,
                             "snapshot.",
                             ".tmp",
                             PosixFilePermissions.asFileAttribute(
@@ -133,7 +133,7 @@ final class SnapshotCommands {
             if (streaming) {
                 return new HttpServer.Response(200, "application/octet-stream", "", headers, file);
             }
-            Path kept = folder.resolve("snapshot." + Long.toHexString(tree.zxid()));
+            Path kept = directory.resolve("snapshot." + Long.toHexString(tree.zxid()));
             Files.move(file, kept, StandardCopyOption.REPLACE_EXISTING);
             return new HttpServer.Response(
                     200,
@@ -149,8 +149,8 @@ final class SnapshotCommands {
         }
     }
 
-    private static long keptSnapshots(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static long keptSnapshots(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> KEPT.matcher("" + file.getFileName()).matches()).count();
         }
     }

@@ -16,7 +16,7 @@ public sealed interface AuthResult {
     record LinearizableReads() implements AuthResult {}
 
     /// The client gets the error AUTH_FAILED, and its connection is closed.
-    record Refused() implements AuthResult {}
+    record Rejected() implements AuthResult {}
 
     /// The client expects another ensemble. Its connection is closed without a reply, so that it
     /// tries another server.

@@ -46,7 +46,7 @@ public final class AuthSchemes implements AclRules {
     ///
     /// @param ensembles names of this ensemble that clients may expect; empty allows any name
     /// @param enforced a client must authenticate with one of these schemes before any other
-    ///     request; empty for no requirement
+    ///   request; empty for no requirement
     public AuthSchemes(
             boolean skipAcl,
             @Nullable DigestScheme digest,
@@ -84,26 +84,26 @@ public final class AuthSchemes implements AclRules {
                     proof(certificate == null ? null : certificateIdentities(certificate));
             case ENSEMBLE -> ensemble(auth);
             case READS -> reads(auth);
-            case null, default -> new AuthResult.Refused();
+            case null, default -> new AuthResult.Rejected();
         };
     }
 
     private static AuthResult proof(@Nullable List<Id> ids) {
         return ids == null || ids.isEmpty()
-                ? new AuthResult.Refused()
+                ? new AuthResult.Rejected()
                 : new AuthResult.Accepted(ids);
     }
 
     private static AuthResult reads(byte @Nullable [] auth) {
         return auth != null && LINEARIZABLE.equals(new String(auth, StandardCharsets.UTF_8))
                 ? new AuthResult.LinearizableReads()
-                : new AuthResult.Refused();
+                : new AuthResult.Rejected();
     }
 
     /// A client that expects another ensemble must not use this one.
     private AuthResult ensemble(byte @Nullable [] auth) {
         if (ensembles == null) {
-            return new AuthResult.Refused();
+            return new AuthResult.Rejected();
         }
         String expected = auth == null ? "" : new String(auth, StandardCharsets.UTF_8);
         return expected.isEmpty() || ensembles.isEmpty() || ensembles.contains(expected)

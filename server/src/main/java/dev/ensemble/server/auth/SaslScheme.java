@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 /// @param superUsers names of superusers, who have all permissions
 /// @param wildcardName name that matches every SASL user in an ACL; null for none
 /// @param allowFailedClients whether a client that fails to authenticate keeps its connection,
-///     without an identity
+///   without an identity
 /// @param kerberos null disables that mechanism. With no mechanism, the scheme is only valid in
-///     ACLs
+///   ACLs
 public record SaslScheme(
         @Nullable Map<String, String> users,
         Set<String> superUsers,

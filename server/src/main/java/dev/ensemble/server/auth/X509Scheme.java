@@ -18,7 +18,7 @@ import javax.security.auth.x500.X500Principal;
 ///
 /// @param superUser identity of the superuser; null for none
 /// @param alternativeName selects an alternative name; if null, the identity is the subject in RFC
-///     2253 format
+///   2253 format
 public record X509Scheme(@Nullable String superUser, @Nullable AlternativeName alternativeName) {
     static final String SCHEME = "x509";
 

@@ -49,16 +49,16 @@ public final class BackupVerification {
     /// @throws IOException if the restored data does not match the backup
     public static BackupFile.Header verify(Path file, Path scratch) throws IOException {
         Files.createDirectories(scratch);
-        Path folder = Files.createTempDirectory(scratch, "trial.");
+        Path directory = Files.createTempDirectory(scratch, "trial.");
         try {
-            Path data = folder.resolve("data");
+            Path data = directory.resolve("data");
             Trial trial = restore(file, data);
             try (Store store = Store.open(data, 1, randomKey(), StoreOptions.DEFAULT)) {
                 trial.check(store.recovered().tree());
             }
             return trial.header();
         } finally {
-            delete(folder);
+            delete(directory);
         }
     }
 
@@ -99,9 +99,9 @@ public final class BackupVerification {
         }
     }
 
-    private static void delete(Path folder) throws IOException {
+    private static void delete(Path directory) throws IOException {
         List<Path> all;
-        try (Stream<Path> found = Files.walk(folder)) {
+        try (Stream<Path> found = Files.walk(directory)) {
             all = found.sorted(Comparator.reverseOrder()).toList();
         }
         for (Path each : all) {

@@ -28,7 +28,7 @@ public final class BucketBackupLocation implements BackupLocation {
     private final Bucket bucket;
     private final String key;
     private final @Nullable Path scratch;
-    private @Nullable Path temporaryFolder;
+    private @Nullable Path temporaryDirectory;
 
     /// @param scratch directory for the staging file; null: a temporary directory
     public BucketBackupLocation(Bucket bucket, String key, @Nullable Path scratch) {
@@ -37,13 +37,13 @@ public final class BucketBackupLocation implements BackupLocation {
         this.scratch = scratch;
     }
 
-    private String folder() {
+    private String directory() {
         return key.substring(0, key.lastIndexOf('/') + 1);
     }
 
     @Override
     public String name() {
-        return key.substring(folder().length());
+        return key.substring(directory().length());
     }
 
     @Override
@@ -53,13 +53,13 @@ public final class BucketBackupLocation implements BackupLocation {
 
     @Override
     public Path stagingFile() throws IOException {
-        Path folder = scratch;
-        if (folder == null) {
-            folder = Files.createTempDirectory("backup.");
-            temporaryFolder = folder;
+        Path directory = scratch;
+        if (directory == null) {
+            directory = Files.createTempDirectory("backup.");
+            temporaryDirectory = directory;
         }
-        Files.createDirectories(folder);
-        return folder.resolve(name() + UNVERIFIED);
+        Files.createDirectories(directory);
+        return directory.resolve(name() + UNVERIFIED);
     }
 
     @Override
@@ -148,24 +148,24 @@ public final class BucketBackupLocation implements BackupLocation {
 
     @Override
     public List<String> names() throws IOException {
-        return bucket.names(folder()).stream().filter(each -> each.endsWith(SUFFIX)).toList();
+        return bucket.names(directory()).stream().filter(each -> each.endsWith(SUFFIX)).toList();
     }
 
     @Override
     public InputStream openHeader(String name) throws IOException {
-        return bucket.open(folder() + name, HEADER_BYTES);
+        return bucket.open(directory() + name, HEADER_BYTES);
     }
 
     @Override
     public void delete(String name) throws IOException {
-        bucket.delete(folder() + name);
+        bucket.delete(directory() + name);
     }
 
     @Override
     public void close() throws IOException {
         bucket.close();
-        if (temporaryFolder != null) {
-            Files.deleteIfExists(temporaryFolder);
+        if (temporaryDirectory != null) {
+            Files.deleteIfExists(temporaryDirectory);
         }
     }
 

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 
 /// A backup that is a file in a local directory.
 public record FileBackupLocation(Path file) implements BackupLocation {
-    private Path folder() {
-        Path folder = file.toAbsolutePath().getParent();
-        return folder == null ? Path.of("/") : folder;
+    private Path directory() {
+        Path directory = file.toAbsolutePath().getParent();
+        return directory == null ? Path.of("/") : directory;
     }
 
     @Override
@@ -37,17 +37,17 @@ public record FileBackupLocation(Path file) implements BackupLocation {
     /// other's incomplete file.
     @Override
     public Path stagingFile() throws IOException {
-        Files.createDirectories(folder());
+        Files.createDirectories(directory());
         String staged = Pattern.quote(name()) + "(\\.[0-9a-f]{16})?" + Pattern.quote(UNVERIFIED);
         try (DirectoryStream<Path> leftovers =
                 Files.newDirectoryStream(
-                        folder(), each -> String.valueOf(each.getFileName()).matches(staged))) {
+                        directory(), each -> String.valueOf(each.getFileName()).matches(staged))) {
             for (Path each : leftovers) {
                 Files.deleteIfExists(each);
             }
         }
         long random = ThreadLocalRandom.current().nextLong();
-        return folder().resolve("%s.%016x%s".formatted(name(), random, UNVERIFIED));
+        return directory().resolve("%s.%016x%s".formatted(name(), random, UNVERIFIED));
     }
 
     @Override
@@ -56,7 +56,7 @@ public record FileBackupLocation(Path file) implements BackupLocation {
             written.force(true);
         }
         Files.move(part, file); // A rename that fails if another backup has taken the name.
-        try (FileChannel names = FileChannel.open(folder(), StandardOpenOption.READ)) {
+        try (FileChannel names = FileChannel.open(directory(), StandardOpenOption.READ)) {
             names.force(true);
         }
     }
@@ -71,7 +71,7 @@ public record FileBackupLocation(Path file) implements BackupLocation {
 
     @Override
     public List<String> names() throws IOException {
-        try (Stream<Path> files = Files.list(folder())) {
+        try (Stream<Path> files = Files.list(directory())) {
             return files.map(each -> String.valueOf(each.getFileName()))
                     .filter(each -> each.endsWith(SUFFIX))
                     .toList();
@@ -80,12 +80,12 @@ public record FileBackupLocation(Path file) implements BackupLocation {
 
     @Override
     public InputStream openHeader(String name) throws IOException {
-        return Files.newInputStream(folder().resolve(name));
+        return Files.newInputStream(directory().resolve(name));
     }
 
     @Override
     public void delete(String name) throws IOException {
-        Files.delete(folder().resolve(name));
+        Files.delete(directory().resolve(name));
     }
 
     @Override

@@ -120,7 +120,7 @@ public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
 
     /// Returns the smallest heap of a member in which the tree is not full.
     public long memberBytes(long treeBytes) {
-        return memberBytes(treeBytes, clients.atBest());
+        return memberBytes(treeBytes, clients.bestCase());
     }
 
     private static long memberBytes(long treeBytes, Clients clients) {

@@ -185,7 +185,7 @@ final class Admission {
     private void countDelay() {
         long nowNanos = turn.nowNanos();
         if (delay != null) {
-            connection.activity.heldBack(nowNanos - countedNanos);
+            connection.activity.recordThrottled(nowNanos - countedNanos);
             remainderNanos += nowNanos - countedNanos;
             turn.metrics().count(delay.counter(), remainderNanos / MILLI_NANOS);
             remainderNanos %= MILLI_NANOS;

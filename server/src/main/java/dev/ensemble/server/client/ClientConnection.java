@@ -225,7 +225,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     }
 
     /// @param reason for the log; the client itself learns little more than that the handshake
-    ///     failed
+    ///   failed
     void tlsHandshakeFailed(String reason) {
         turn.metrics().count(ClientCounter.UNSUCCESSFUL_HANDSHAKE, 1);
         close("the TLS handshake failed: " + reason);
@@ -365,7 +365,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     /// Called when the member serves again. Rejects requests that have waited too long, and resumes
     /// the rest.
     void servingResumed() {
-        requests.refuseOverdue();
+        requests.rejectOverdue();
         resume();
     }
 

@@ -48,11 +48,11 @@ final class ClientIdentities {
     private @Nullable X509Certificate certificate;
     private @Nullable SaslExchange exchange;
     private byte @Nullable [] saslAnswer;
-    private String refusalReason = "";
+    private String rejectionReason = "";
     private boolean hasLoggedFailure;
 
     /// @param chargeHeap charges the bytes for new identities before they are stored, and those for
-    ///     a SASL exchange, which are released by a negative charge
+    ///   a SASL exchange, which are released by a negative charge
     ClientIdentities(AuthSchemes schemes, InetSocketAddress remote, LongConsumer chargeHeap) {
         this.chargeHeap = chargeHeap;
         this.schemes = schemes;
@@ -100,13 +100,13 @@ final class ClientIdentities {
 
     AuthResult authenticate(Request.Auth auth) {
         AuthResult proof = schemes.authenticate(auth.scheme(), auth.auth(), address, certificate);
-        if (proof instanceof AuthResult.Refused) {
+        if (proof instanceof AuthResult.Rejected) {
             String scheme = String.valueOf(auth.scheme());
             int shown = Math.min(scheme.length(), MAX_SCHEME_SHOWN);
-            refusalReason = " with the scheme " + scheme.substring(0, shown);
+            rejectionReason = " with the scheme " + scheme.substring(0, shown);
         }
         return proof instanceof AuthResult.Accepted(List<Id> ids) && !add(ids)
-                ? new AuthResult.Refused()
+                ? new AuthResult.Rejected()
                 : proof;
     }
 
@@ -131,7 +131,7 @@ final class ClientIdentities {
                 return add(ids);
             }
             case SaslExchange.StepResult.Failed(String reason) -> {
-                refusalReason = ": " + reason;
+                rejectionReason = ": " + reason;
                 if (!scheme.allowFailedClients() || schemes.isSaslRequired()) {
                     return false;
                 }
@@ -151,8 +151,8 @@ final class ClientIdentities {
 
     /// Returns why the last authentication was rejected, to follow `authentication failed` in the
     /// log. May contain text sent by the client.
-    String refusalReason() {
-        return refusalReason;
+    String rejectionReason() {
+        return rejectionReason;
     }
 
     /// Returns the token for the reply to the last SASL request; null for none.
@@ -172,7 +172,7 @@ final class ClientIdentities {
         var all = new ArrayList<>(identities);
         proved.stream().filter(each -> !all.contains(each)).forEach(all::add);
         if (Id.exceedLimits(all)) {
-            refusalReason =
+            rejectionReason =
                     ": the client would have %d identities; at most %d are allowed, with %d bytes together"
                             .formatted(all.size(), Id.MAX_IDENTITIES, Id.MAX_IDENTITIES_BYTES);
             return false;

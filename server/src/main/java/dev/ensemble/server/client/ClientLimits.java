@@ -7,7 +7,7 @@ import dev.ensemble.server.client.fair.ShareLimits;
 /// @param largeRequestBytes requests above this size share a budget; negative: no request is large
 /// @param largeRequestsBytes the budget; a connection that exceeds it is closed
 /// @param throttledOpMillis a request that has waited longer than this to be executed is rejected;
-///     0 for no limit
+///   0 for no limit
 /// @param throttle rate limit for new connections
 /// @param hasFairShares whether connections take turns and have a write window
 /// @param perClient limits for each client that belongs to no tenant
@@ -26,10 +26,10 @@ public record ClientLimits(
     /// @param size number of tokens; 0 for no limit
     /// @param fillMillis interval at which `fillCount` tokens are added
     /// @param freezeMillis interval at which the drop probability is adjusted; negative disables
-    ///     random drops
+    ///   random drops
     /// @param dropIncrease added to the probability if the bucket is empty
     /// @param dropDecrease subtracted from it if the bucket holds more than `decreaseRatio` of its
-    ///     size
+    ///   size
     /// @param newSession tokens for a new session
     /// @param renewal tokens for resuming a session
     public record Throttle(

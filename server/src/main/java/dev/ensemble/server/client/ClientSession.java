@@ -198,9 +198,9 @@ final class ClientSession {
 
     /// The session is unknown or the password is wrong. As in ZooKeeper, the client is not told
     /// which.
-    void refused() {
+    void rejected() {
         if (connection.phase() == ClientConnection.Phase.CONNECTING) {
-            respond(Handshake.ConnectResponse.REFUSED);
+            respond(Handshake.ConnectResponse.REJECTED);
             connection.closeAfterFlush("the session has expired, or its password is wrong");
         }
     }
@@ -242,7 +242,7 @@ final class ClientSession {
     /// Returns whether the leader may soon expire this session without this member hearing of it.
     boolean isLeaseOver(long nowNanos) {
         SessionLease own = currentLease();
-        return own != null && own.isOver(nowNanos);
+        return own != null && own.isExpired(nowNanos);
     }
 
     private @Nullable SessionLease currentLease() {

@@ -18,6 +18,6 @@ public interface MemberInbox {
     /// not be read.
     ///
     /// @param pending requests from the calling I/O thread that are neither answered nor in transit
-    ///     between members
+    ///   between members
     boolean isFull(int pending);
 }

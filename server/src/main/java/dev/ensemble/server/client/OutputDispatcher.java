@@ -99,7 +99,7 @@ final class OutputDispatcher {
                 reads.treeReplaced();
                 setTree(replacement);
             }
-            case Output.ConnectRefused(long id) -> runFor(id, c -> c.session.refused());
+            case Output.ConnectRejected(long id) -> runFor(id, c -> c.session.rejected());
             case Output.LocalSessionAttached(long id, var session) -> sessionAttached(session, id);
             case Output.LocalSessionClosed(long id, long number) ->
                     runFor(id, c -> c.requests.localSessionClosed(number));

@@ -46,7 +46,7 @@ final class OutputQueue {
     private long waitingBytes;
 
     /// @param audits whether this thread writes the audit log for closed sessions, which it does
-    ///     immediately
+    ///   immediately
     OutputQueue(Executor thread, Runnable catchUp, Predicate<Output> isUrgent, boolean audits) {
         this.thread = thread;
         this.catchUp = catchUp;

@@ -57,7 +57,7 @@ public final class PartialDrain {
     /// The maximum number of sessions that a member may disconnect.
     ///
     /// @param unproven how many of them may be sessions that were never resumed. Those may belong
-    ///     to a client that cannot resume sessions, such as ClickHouse
+    ///   to a client that cannot resume sessions, such as ClickHouse
     public record Quota(int sessions, int unproven) {
         /// Returns the longest prefix of `candidates` that this quota allows.
         public <T> List<T> take(List<T> candidates, Predicate<T> isResumed) {
@@ -77,7 +77,7 @@ public final class PartialDrain {
     /// A session whose connection was closed.
     ///
     /// @param attachZxid attach zxid of the closed connection; the session has a higher one once
-    ///     its client has resumed it
+    ///   its client has resumed it
     public record Released(ClientId client, long attachZxid, int timeoutMillis) {}
 
     private record Candidate(

@@ -8,7 +8,7 @@ package dev.ensemble.server.client;
 /// @param maxFrameBytes a longer frame closes the connection
 /// @param handshakeTimeoutMillis time within which a connection must get a session
 /// @param maxOutstanding number of pending requests on one I/O thread at which connections that
-///     have a pending request are no longer read
+///   have a pending request are no longer read
 public record PortLimits(
         int backlog,
         int maxPerAddress,

@@ -151,7 +151,7 @@ final class ReadHandler {
             return true;
         }
         if (areRestored) {
-            connection.turnAway(connection.account.keptBytes() + bytes);
+            connection.turnAway(connection.account.longTermBytes() + bytes);
         } else {
             connection.watchRejected();
             connection.replies.reply(xid, read, new Reply.Failed(Code.QUOTA_EXCEEDED));

@@ -118,13 +118,13 @@ final class RequestDispatcher {
             }
             case Request.Ping _ when connection.gate.mayDecodedPingOvertake() -> answerPingEarly();
             case Request.Read read when turn.isReadOnly() && isLinearizable(read) ->
-                    requests.refuse(xid, read, Code.NOT_READ_ONLY, size);
+                    requests.reject(xid, read, Code.NOT_READ_ONLY, size);
             case Request.Read read -> read(xid, read, size);
             case Request.Sync sync when turn.isReadOnly() ->
-                    requests.refuse(xid, sync, Code.NOT_READ_ONLY, size);
+                    requests.reject(xid, sync, Code.NOT_READ_ONLY, size);
             case Request.Sync sync -> requests.add(xid, sync, identities.identities(), size);
             case Request.Write write when isWriteWhileReadOnly(write) ->
-                    requests.refuse(xid, write, Code.NOT_READ_ONLY, size);
+                    requests.reject(xid, write, Code.NOT_READ_ONLY, size);
             case Request.Write write -> {
                 closeRequested = write instanceof Request.CloseSession;
                 requests.add(xid, write, identities.identities(), size);
@@ -170,10 +170,10 @@ final class RequestDispatcher {
                 linearizableReads = true;
                 replies.replyWithoutZxid(xid, auth, new Reply.Empty());
             }
-            case AuthResult.Refused _ -> {
+            case AuthResult.Rejected _ -> {
                 turn.metrics().count(ClientCounter.AUTH_FAILED_COUNT, 1);
                 replies.error(xid, 0, Code.AUTH_FAILED);
-                connection.closeAfterFlush("authentication failed" + identities.refusalReason());
+                connection.closeAfterFlush("authentication failed" + identities.rejectionReason());
             }
             case AuthResult.WrongEnsemble(String reason) -> connection.close(reason);
         }
@@ -187,7 +187,7 @@ final class RequestDispatcher {
         boolean required = identities.isSaslRequired();
         Code code = required ? Code.SESSION_CLOSED_REQUIRE_SASL_AUTH : Code.AUTH_FAILED;
         replies.failedSasl(xid, code);
-        connection.closeAfterFlush("SASL authentication failed" + identities.refusalReason());
+        connection.closeAfterFlush("SASL authentication failed" + identities.rejectionReason());
     }
 
     private void read(int xid, Request.Read read, RequestQueue.Size size) {

@@ -200,7 +200,7 @@ final class RequestQueue {
     }
 
     /// Queues a request that is never executed, and gets an error reply in request order.
-    void refuse(int xid, Request request, Code code, Size size) {
+    void reject(int xid, Request request, Code code, Size size) {
         enqueue(xid, request, List.of(), size).reply = new Reply.Failed(code);
         answerReady();
     }
@@ -307,7 +307,7 @@ final class RequestQueue {
     }
 
     /// Rejects requests that have waited too long to be executed (`throttled_op_wait_time`).
-    void refuseOverdue() {
+    void rejectOverdue() {
         int limit = turn.settings().limits().throttledOpMillis();
         if (limit == 0) {
             return;

@@ -136,10 +136,10 @@ public final class TxnCodec implements Payload.Codec {
             case Txn.Check check ->
                     to.setCheck(StoreProto.Check.newBuilder().setPath(check.path()));
             case Txn.Multi multi -> to.setMulti(toProto(multi.parts(), depth + 1));
-            case Txn.Refused refused -> to.setRefused(number(refused.code()));
-            case Txn.RefusedMulti refused -> {
+            case Txn.Rejected rejected -> to.setRefused(number(rejected.code()));
+            case Txn.RejectedMulti rejected -> {
                 var codes = StoreProto.RefusedMulti.newBuilder();
-                refused.codes().forEach(code -> codes.addCodes(code.number()));
+                rejected.codes().forEach(code -> codes.addCodes(code.number()));
                 to.setRefusedMulti(codes);
             }
             case Txn.CreateSession create ->
@@ -170,7 +170,7 @@ public final class TxnCodec implements Payload.Codec {
         return code == Code.SYSTEM_ERROR ? Code.RUNTIME_INCONSISTENCY.number() : code.number();
     }
 
-    private static Code refusal(int number) {
+    private static Code rejection(int number) {
         return number == Code.RUNTIME_INCONSISTENCY.number() ? Code.SYSTEM_ERROR : Code.of(number);
     }
 
@@ -267,9 +267,9 @@ public final class TxnCodec implements Payload.Codec {
                 }
                 yield new Txn.Multi(List.copyOf(parts));
             }
-            case REFUSED -> new Txn.Refused(refusal(txn.getRefused()));
+            case REFUSED -> new Txn.Rejected(rejection(txn.getRefused()));
             case REFUSED_MULTI ->
-                    new Txn.RefusedMulti(
+                    new Txn.RejectedMulti(
                             txn.getRefusedMulti().getCodesList().stream().map(Code::of).toList());
             case CREATE_SESSION ->
                     new Txn.CreateSession(

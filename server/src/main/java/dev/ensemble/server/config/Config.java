@@ -68,10 +68,10 @@ public record Config(
     /// @param tickMillis the unit of the limits that are given in ticks
     /// @param initLimitTicks maximum time for a member to connect and synchronize
     /// @param syncLimitTicks maximum silence of a member that is known to be late, and maximum
-    ///     stall of a member's own work
+    ///   stall of a member's own work
     /// @param heartbeatMillis interval between a leader's heartbeats
     /// @param heartbeatTimeoutMillis maximum silence of a leader or learner, if members are never
-    ///     late
+    ///   late
     public record Timing(
             int tickMillis,
             int initLimitTicks,
@@ -135,13 +135,13 @@ public record Config(
     ///
     /// @param skipAcl whether every request is allowed regardless of ACLs
     /// @param superDigest `user:base64` of the superuser, who bypasses ACLs; null if the file has
-    ///     none
+    ///   none
     /// @param superUser files with additional superuser credentials; null if there are none
     /// @param digestAlgorithm a name that [MessageDigest] supports
     /// @param x509 null if that scheme is off
     /// @param sasl null if that scheme is off
     /// @param ensembles names that clients may expect of this ensemble, where empty allows any;
-    ///     null if that scheme is off
+    ///   null if that scheme is off
     /// @param enforced every connection must use one of these schemes; empty if none is required
     /// @param kerberos null unless Kerberos is the mechanism of `sasl`
     /// @param mirrorLogin how a mirror logs in to ZooKeeper's leader; null if it does not use SASL
@@ -187,7 +187,7 @@ public record Config(
     /// @param portUnification whether members accept both TLS and plaintext
     /// @param members null if neither the links between members nor the admin port use TLS
     /// @param adminNeedsClientCertificate whether callers of the admin port must present a
-    ///     certificate over HTTPS
+    ///   certificate over HTTPS
     public record Tls(
             @Nullable Endpoint secureEndpoint,
             boolean clientPortUnification,
@@ -204,7 +204,7 @@ public record Config(
     /// @param enforceQuota whether a write that exceeds a hard quota is rejected
     /// @param tenantsOnly whether only the superuser may write outside the znodes of tenants
     /// @param quotaOvercommit whether the tenants' quotas may add up to more than the tree's
-    ///     capacity
+    ///   capacity
     public record Znodes(
             boolean extendedTypes,
             boolean enforceQuota,
@@ -215,13 +215,13 @@ public record Config(
     /// Disk settings (`docs/configuration.md`).
     ///
     /// @param lowWaterMegabytes with less free space the disk is considered full; -1 for 256, or an
-    ///     eighth of a smaller volume
+    ///   eighth of a smaller volume
     /// @param snapshotSizeFactor a lagging learner gets the log from disk if that is at most this
-    ///     many times as large as the state, and otherwise a snapshot
+    ///   many times as large as the state, and otherwise a snapshot
     /// @param tail how much log is kept although the checkpoint covers it
     /// @param scrubIntervalMillis time between scrubbing passes; 0 for passes only on request
     /// @param trustEmptyLog whether startup accepts the loss of the log if there is a checkpoint
-    ///     but `dataLogDir` is empty
+    ///   but `dataLogDir` is empty
     public record Storage(
             int lowWaterMegabytes,
             double snapshotSizeFactor,
@@ -241,7 +241,7 @@ public record Config(
     /// without a leader serves reads.
     ///
     /// @param upgradesLocal whether a local session becomes global when it creates an ephemeral
-    ///     znode
+    ///   znode
     public record Sessions(boolean local, boolean upgradesLocal, boolean readOnlyMode) {}
 
     /// When members with empty disks may form a new ensemble.
@@ -260,18 +260,18 @@ public record Config(
     /// ensemble; a committed configuration takes precedence over every file.
     ///
     /// @param declared the declared members and the ensemble's id, which is empty if the file has
-    ///     none; a standalone server has one member with peer port 0. A reload updates the members
+    ///   none; a standalone server has one member with peer port 0. A reload updates the members
     /// @param standalone whether this server has no peer port, and reports its mode as `standalone`
     /// @param reconfigEnabled whether clients may change the membership
     /// @param listenOnAllAddresses whether to listen for members on every address instead of the
-    ///     declared one
+    ///   declared one
     /// @param minVoters minimum number of voters after a client's change; 0 for a standalone server
     /// @param multiAddress whether a member may have more than one address
     /// @param failoverWarmup whether to run [dev.ensemble.server.node.FailoverWarmup] after startup
     /// @param preferredLeader myid of the member that should lead; 0 for none
     /// @param provisional this member's myid if its own line has `0.0.0.0`, otherwise 0. Its host
-    ///     in `declared` then resolves to this machine, but may differ from the one that the others
-    ///     use
+    ///   in `declared` then resolves to this machine, but may differ from the one that the others
+    ///   use
     public record Membership(
             QuorumConfig declared,
             boolean standalone,
@@ -343,18 +343,18 @@ public record Config(
     ///
     /// @param commandUrl path of ZooKeeper's admin commands
     /// @param tokenFile where the process writes the token that a drain must present; null if there
-    ///     is no drain over HTTP
+    ///   is no drain over HTTP
     /// @param operatorKeys file with the public keys of operators, which may change the ensemble
-    ///     from any host; null for none
+    ///   from any host; null for none
     /// @param snapshotIntervalMillis minimum time between two snapshots
     /// @param openCommands commands that expose data or are expensive, but are open to everyone
     /// @param required whether the file sets the port, so that the member does not start without it
     /// @param hostNames additional names allowed in the `Host` header, in lowercase; each may begin
-    ///     with `*`
+    ///   with `*`
     /// @param tokenMayWrite whether the admin token and permits may change znodes
     /// @param console whether the web console is served
     /// @param trusted an ACL that grants everything to the identities that this port trusts, in
-    ///     addition to the superuser
+    ///   addition to the superuser
     public record Admin(
             boolean enabled,
             Endpoint endpoint,
@@ -404,7 +404,7 @@ public record Config(
     /// Reads the file.
     ///
     /// @param myid from the command line; if empty, it is read from the file `myid` in the data
-    ///     directory
+    ///   directory
     /// @throws InvalidConfig if the member cannot start with this configuration
     public static Config load(Path file, OptionalInt myid) throws InvalidConfig {
         return load(file, myid, Map.of());

@@ -7,16 +7,16 @@ import java.util.Set;
 /// The declaration of a configuration key. [DeclaredKeys] has all of them.
 ///
 /// @param name without the prefix `zookeeper.`. The name of a family of keys ends with `.N` or `.*`
-/// @param byDefault the default value, written as in a file; null if there is none, or if it
-///     depends on other keys
+/// @param defaultValue the default value, written as in a file; null if there is none, or if it
+///   depends on other keys
 /// @param documentedDefault the default for `docs/configuration.md`, in Markdown
 /// @param meaning what the key does, for `docs/configuration.md`, in Markdown. Links are relative
-///     to the repository root
+///   to the repository root
 /// @param wrongNames names that guides and other releases use for the key, in lowercase. They have
-///     no effect; a warning gives the correct name
+///   no effect; a warning gives the correct name
 record ConfigKey(
         String name,
-        @Nullable String byDefault,
+        @Nullable String defaultValue,
         String documentedDefault,
         ValidValues values,
         Set<Trait> traits,
@@ -36,11 +36,11 @@ record ConfigKey(
     }
 
     /// Returns a key with a default that does not depend on other keys.
-    static ConfigKey key(String name, String byDefault, ValidValues values, Trait... traits) {
+    static ConfigKey key(String name, String defaultValue, ValidValues values, Trait... traits) {
         boolean isNumber =
-                values instanceof ValidValues.Whole || values instanceof ValidValues.Decimal;
-        String documented = isNumber ? byDefault : "`" + byDefault + "`";
-        return new ConfigKey(name, byDefault, documented, values, Set.of(traits), "", Set.of());
+                values instanceof ValidValues.IntRange || values instanceof ValidValues.Decimal;
+        String documented = isNumber ? defaultValue : "`" + defaultValue + "`";
+        return new ConfigKey(name, defaultValue, documented, values, Set.of(traits), "", Set.of());
     }
 
     /// Returns a key whose default is missing, or depends on other keys.
@@ -50,22 +50,23 @@ record ConfigKey(
     }
 
     ConfigKey withDocumentedDefault(String text) {
-        return new ConfigKey(name, byDefault, text, values, traits, meaning, wrongNames);
+        return new ConfigKey(name, defaultValue, text, values, traits, meaning, wrongNames);
     }
 
     ConfigKey named(String other) {
         return new ConfigKey(
-                other, byDefault, documentedDefault, values, traits, meaning, wrongNames);
+                other, defaultValue, documentedDefault, values, traits, meaning, wrongNames);
     }
 
     ConfigKey means(String text) {
-        return new ConfigKey(name, byDefault, documentedDefault, values, traits, text, wrongNames);
+        return new ConfigKey(
+                name, defaultValue, documentedDefault, values, traits, text, wrongNames);
     }
 
     /// Returns a copy with these wrong names, in lowercase. A warning corrects them.
     ConfigKey alsoWrittenAs(String... names) {
         return new ConfigKey(
-                name, byDefault, documentedDefault, values, traits, meaning, Set.of(names));
+                name, defaultValue, documentedDefault, values, traits, meaning, Set.of(names));
     }
 
     boolean is(Trait trait) {

@@ -32,7 +32,7 @@ public final class ConfigKeys {
         /// This server lacks the feature, and any value other than the harmless one fails startup.
         ///
         /// @param instead what the user should do instead
-        record RefusedUnless(String harmless, String instead) implements Support {}
+        record RejectedUnless(String harmless, String instead) implements Support {}
     }
 
     /// A key that SASL guides mention although ZooKeeper does not have it. They also set it as a
@@ -82,22 +82,22 @@ public final class ConfigKeys {
             DECLARED.put("ssl." + key.name(), key);
             DECLARED.put("ssl.quorum." + key.name(), key);
         }
-        addRefused();
+        addRejected();
         addUnsupported();
         addNotNeeded();
     }
 
     private ConfigKeys() {}
 
-    private static void addRefused() {
+    private static void addRejected() {
         add(
-                new Support.RefusedUnless(
+                new Support.RejectedUnless(
                         "yes",
                         "a write is acknowledged only when it is on the disks of a"
                                 + " quorum; remove the line"),
                 "forceSync");
         add(
-                new Support.RefusedUnless(
+                new Support.RejectedUnless(
                         "false",
                         "members authenticate each other by TLS: set sslQuorum=true, and remove the"
                                 + " line. With a JAAS file it is accepted for a migration"
@@ -106,13 +106,13 @@ public final class ConfigKeys {
                 quorum.auth.enableSasl quorum.auth.serverRequireSasl quorum.auth.learnerRequireSasl\
                 """);
         add(
-                new Support.RefusedUnless(
+                new Support.RejectedUnless(
                         "org.apache.zookeeper.audit.Slf4jAuditLogger",
                         "custom classes are not loaded; remove the line, and audit"
                                 + " events go to the log"),
                 "audit.impl.class");
         add(
-                new Support.RefusedUnless(
+                new Support.RejectedUnless(
                         "",
                         "there is no such key; to admit only clients that"
                                 + " authenticated by SASL, set"
@@ -263,7 +263,7 @@ public final class ConfigKeys {
     static boolean protects(String key) {
         ConfigKey declared = DECLARED.get(key);
         return declared == null
-                ? key.startsWith("quorum.auth.") && KEYS.get(key) instanceof Support.RefusedUnless
+                ? key.startsWith("quorum.auth.") && KEYS.get(key) instanceof Support.RejectedUnless
                 : declared.is(ConfigKey.Trait.PROTECTS);
     }
 

@@ -214,8 +214,8 @@ public final class ConfigParser {
                         values.warn(key + " has no effect here: " + reason);
                 case ConfigKeys.Support.Unsupported _ ->
                         values.warn(key + " is not supported yet and has no effect");
-                case ConfigKeys.Support.RefusedUnless _ when LoginConfig.handles(values, key) -> {}
-                case ConfigKeys.Support.RefusedUnless(String harmless, String instead) -> {
+                case ConfigKeys.Support.RejectedUnless _ when LoginConfig.handles(values, key) -> {}
+                case ConfigKeys.Support.RejectedUnless(String harmless, String instead) -> {
                     boolean meansYes = harmless.equals("yes") && value.equalsIgnoreCase("true");
                     if (!value.equalsIgnoreCase(harmless) && !meansYes) {
                         throw InvalidConfig.of(key, value, instead);

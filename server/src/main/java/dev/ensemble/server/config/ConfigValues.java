@@ -156,18 +156,18 @@ final class ConfigValues {
         return path;
     }
 
-    String text(String key, String byDefault) {
-        return values.getOrDefault(key, byDefault);
+    String text(String key, String defaultValue) {
+        return values.getOrDefault(key, defaultValue);
     }
 
     /// Returns the value as written in the file, or the key's default.
     String textOrDefault(String key) {
         String value = values.get(key);
-        String byDefault = value == null ? ConfigKeys.declaration(key).byDefault() : value;
-        if (byDefault == null) {
+        String defaultValue = value == null ? ConfigKeys.declaration(key).defaultValue() : value;
+        if (defaultValue == null) {
             throw new IllegalArgumentException(key + " has no default");
         }
-        return byDefault;
+        return defaultValue;
     }
 
     /// Returns an integer, written in decimal or, with `0x`, in hexadecimal.
@@ -175,14 +175,14 @@ final class ConfigValues {
         return number(key, textOrDefault(key));
     }
 
-    /// @param byDefault for a key whose default is missing or depends on other keys
-    int number(String key, int byDefault) throws InvalidConfig {
+    /// @param defaultValue for a key whose default is missing or depends on other keys
+    int number(String key, int defaultValue) throws InvalidConfig {
         String value = values.get(key);
-        return value == null ? byDefault : number(key, value);
+        return value == null ? defaultValue : number(key, value);
     }
 
     private static int number(String key, String value) throws InvalidConfig {
-        if (ConfigKeys.declaration(key).values() instanceof ValidValues.Whole range) {
+        if (ConfigKeys.declaration(key).values() instanceof ValidValues.IntRange range) {
             return number(key, value, value, range);
         }
         throw new IllegalArgumentException(key + " is not an integer");
@@ -206,7 +206,7 @@ final class ConfigValues {
 
     /// @param value the whole value, for the message
     /// @param text the part of it that is the number
-    static int number(String key, String value, String text, ValidValues.Whole valid)
+    static int number(String key, String value, String text, ValidValues.IntRange valid)
             throws InvalidConfig {
         try {
             int number =
@@ -230,9 +230,9 @@ final class ConfigValues {
 
     /// Returns whether the key is `true`.
     ///
-    /// @param byDefault for a key whose default is missing or depends on other keys
-    boolean isOn(String key, boolean byDefault) throws InvalidConfig {
-        return oneOf(key, "" + byDefault, List.of("true", "false")).equals("true");
+    /// @param defaultValue for a key whose default is missing or depends on other keys
+    boolean isOn(String key, boolean defaultValue) throws InvalidConfig {
+        return oneOf(key, "" + defaultValue, List.of("true", "false")).equals("true");
     }
 
     /// Returns one of the key's allowed values, in lowercase.
@@ -243,8 +243,8 @@ final class ConfigValues {
         throw new IllegalArgumentException(key + " is not one of several words");
     }
 
-    private String oneOf(String key, String byDefault, List<String> words) throws InvalidConfig {
-        String value = values.getOrDefault(key, byDefault);
+    private String oneOf(String key, String defaultValue, List<String> words) throws InvalidConfig {
+        String value = values.getOrDefault(key, defaultValue);
         String word = value.toLowerCase(Locale.ROOT);
         // ZooKeeper reads anything but "yes" as no. That is what "false" means, but not "true".
         if (word.equals("false") && words.contains("no")) {

@@ -129,7 +129,7 @@ final class DeclaredKeys {
 
     private static List<ConfigKey> clients() {
         return List.of(
-                withoutDefault("clientPort", "none", new ValidValues.Whole(0, 65_535, ""))
+                withoutDefault("clientPort", "none", new ValidValues.IntRange(0, 65_535, ""))
                         .means(
                                 "port for plaintext clients. 0: any free port. A `reconfig`"
                                         + " that gives the member another client address moves it"),
@@ -315,7 +315,7 @@ final class DeclaredKeys {
                 withoutDefault(
                                 "heartbeatTimeoutMillis",
                                 "4 heartbeats",
-                                new ValidValues.Whole(100, 600_000, "ms"),
+                                new ValidValues.IntRange(100, 600_000, "ms"),
                                 OURS)
                         .means(
                                 "silence after which a leader or a follower is considered failed,"
@@ -459,7 +459,7 @@ final class DeclaredKeys {
                 withoutDefault(
                                 "secureClientPort",
                                 "none",
-                                new ValidValues.Whole(0, 65_535, ""),
+                                new ValidValues.IntRange(0, 65_535, ""),
                                 PROTECTS)
                         .alsoWrittenAs("secureport")
                         .means(
@@ -513,7 +513,7 @@ final class DeclaredKeys {
                 withoutDefault(
                                 "X509AuthenticationProvider.clientCertIdSanMatchType",
                                 "required with `SAN`",
-                                new ValidValues.Whole(0, 8, ""))
+                                new ValidValues.IntRange(0, 8, ""))
                         .means("type of that name: 1 email, 2 DNS, 6 URI, 7 IP address"),
                 key("X509AuthenticationProvider.clientCertIdSanMatchRegex", ".*", TEXT)
                         .means("pattern that exactly one name of that type must match"),
@@ -613,12 +613,12 @@ final class DeclaredKeys {
             String unit,
             int least,
             int most,
-            int byDefault,
+            int defaultValue,
             ConfigKey.Trait... traits) {
-        return key(name, "" + byDefault, new ValidValues.Whole(least, most, unit), traits);
+        return key(name, "" + defaultValue, new ValidValues.IntRange(least, most, unit), traits);
     }
 
-    private static ConfigKey flag(String name, boolean byDefault, ConfigKey.Trait... traits) {
-        return key(name, "" + byDefault, FLAG, traits);
+    private static ConfigKey flag(String name, boolean defaultValue, ConfigKey.Trait... traits) {
+        return key(name, "" + defaultValue, FLAG, traits);
     }
 }

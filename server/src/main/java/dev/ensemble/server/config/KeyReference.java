@@ -40,7 +40,7 @@ public final class KeyReference {
         if (!valid.isEmpty()) {
             facts.append("; allowed: ").append(valid);
         }
-        if (key.values() instanceof ValidValues.Whole(int _, int _, String unit)
+        if (key.values() instanceof ValidValues.IntRange(int _, int _, String unit)
                 && !unit.isEmpty()) {
             facts.append(", in ").append(unit);
         }

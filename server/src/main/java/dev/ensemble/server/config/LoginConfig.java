@@ -73,12 +73,12 @@ public final class LoginConfig {
 
     private static SaslLogin clientKerberos(ConfigValues values, Map<String, String> module)
             throws InvalidConfig {
-        String byDefault = values.text("sasl.client.username", "zookeeper") + "/_HOST";
+        String defaultValue = values.text("sasl.client.username", "zookeeper") + "/_HOST";
         return new KerberosLogin(
                 module,
                 KerberosConfig.krb5(values),
                 KerberosConfig.servicePrincipal(
-                        "server principal", values.text(SERVER_PRINCIPAL, byDefault)),
+                        "server principal", values.text(SERVER_PRINCIPAL, defaultValue)),
                 values.isOn("sasl.client.canonicalize.hostname", true));
     }
 

@@ -25,8 +25,8 @@ final class MembershipConfig {
     /// Characters that occur in the placeholders of guides and templates, but never in a host name.
     private static final Pattern PLACEHOLDER = Pattern.compile("[<>{}$\\s]");
 
-    private static final ValidValues.Whole MYID =
-            new ValidValues.Whole(1, QuorumConfig.MAX_MYID, "");
+    private static final ValidValues.IntRange MYID =
+            new ValidValues.IntRange(1, QuorumConfig.MAX_MYID, "");
 
     private final ConfigValues values;
     private final SortedMap<Integer, QuorumConfig.Server> members;
@@ -229,7 +229,7 @@ final class MembershipConfig {
     }
 
     /// @param given from the command line; if empty, it is read from the file `myid` in the data
-    ///     directory
+    ///   directory
     static int myid(Path dataDir, OptionalInt given, Map<Integer, QuorumConfig.Server> members)
             throws InvalidConfig {
         Path myidFile = dataDir.resolve("myid");

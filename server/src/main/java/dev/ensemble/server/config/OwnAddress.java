@@ -50,7 +50,7 @@ final class OwnAddress {
         List<String> hosts = others.stream().filter(host -> !isWildcard(host)).toList();
         if (hostName != null && !hosts.isEmpty() && !isLiteral(hosts.getFirst())) {
             String name = inDomainOf(hostName, hosts.getFirst());
-            if (leadsHere(name, names)) {
+            if (resolvesToThisHost(name, names)) {
                 return name;
             }
         }
@@ -65,7 +65,7 @@ final class OwnAddress {
     }
 
     /// Returns whether a host is this machine.
-    static boolean leadsHere(String name, Resolver names) {
+    static boolean resolvesToThisHost(String name, Resolver names) {
         try {
             InetAddress address = names.resolve(name);
             return address.isAnyLocalAddress()

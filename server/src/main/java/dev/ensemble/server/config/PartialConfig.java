@@ -79,7 +79,8 @@ public final class PartialConfig {
             List<QuorumConfig.Server> local =
                     members.values().stream()
                             .filter(member ->
-                                    OwnAddress.leadsHere(member.host(), InetAddress::getByName))
+                                    OwnAddress.resolvesToThisHost(
+                                            member.host(), InetAddress::getByName))
                             .toList();
             if (local.size() == 1) {
                 return local.getFirst().myid();

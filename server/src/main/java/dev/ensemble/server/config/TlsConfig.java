@@ -83,7 +83,7 @@ final class TlsConfig {
         if (!values.isOn("client.secure", false)) {
             return null;
         }
-        refuseClasses(CLIENT);
+        rejectClasses(CLIENT);
         return new TlsDialer.Settings(
                 store(CLIENT + "keyStore."),
                 store(CLIENT + "trustStore."),
@@ -109,7 +109,7 @@ final class TlsConfig {
     }
 
     private TlsSettings serverSettings(String prefix, boolean reload) throws InvalidConfig {
-        refuseClasses(prefix);
+        rejectClasses(prefix);
         ClientAuth clientAuth =
                 ClientAuth.valueOf(values.word(prefix + "clientAuth").toUpperCase(Locale.ROOT));
         TlsSettings.Store keyStore = store(prefix + "keyStore.");
@@ -150,7 +150,7 @@ final class TlsConfig {
     }
 
     /// Rejects custom classes, since the server does not load external code.
-    private void refuseClasses(String prefix) throws InvalidConfig {
+    private void rejectClasses(String prefix) throws InvalidConfig {
         String supplier = values.text(prefix + "context.supplier.class");
         if (supplier != null) {
             throw InvalidConfig.of(

@@ -12,7 +12,7 @@ sealed interface ValidValues {
     ///
     /// @param most [Integer#MAX_VALUE] if there is no limit
     /// @param unit empty if there is none
-    record Whole(int least, int most, String unit) implements ValidValues {
+    record IntRange(int least, int most, String unit) implements ValidValues {
         @Override
         public String description() {
             return most == Integer.MAX_VALUE
@@ -23,15 +23,15 @@ sealed interface ValidValues {
 
     /// A floating-point number. NaN and infinities are always invalid.
     ///
-    /// @param isShare whether only numbers from 0 to 1 are valid
-    record Decimal(boolean isShare) implements ValidValues {
+    /// @param isFraction whether only numbers from 0 to 1 are valid
+    record Decimal(boolean isFraction) implements ValidValues {
         @Override
         public String description() {
-            return isShare ? "a number from 0 to 1" : "a number";
+            return isFraction ? "a number from 0 to 1" : "a number";
         }
 
         boolean accepts(double number) {
-            return Double.isFinite(number) && (!isShare || (number >= 0 && number <= 1));
+            return Double.isFinite(number) && (!isFraction || (number >= 0 && number <= 1));
         }
     }
 

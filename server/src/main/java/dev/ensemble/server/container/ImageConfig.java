@@ -124,9 +124,9 @@ public final class ImageConfig {
         return isBitnami ? dataDir : root.resolve("datalog");
     }
 
-    private Path directory(String variable, String byDefault) throws InvalidConfig {
+    private Path directory(String variable, String defaultValue) throws InvalidConfig {
         String value = variables.get(variable);
-        return value == null ? root.resolve(byDefault) : Path.of(value);
+        return value == null ? root.resolve(defaultValue) : Path.of(value);
     }
 
     private void readKeys() throws InvalidConfig {

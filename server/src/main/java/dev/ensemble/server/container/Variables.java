@@ -53,13 +53,13 @@ public final class Variables {
         }
     }
 
-    String get(String name, String byDefault) throws InvalidConfig {
+    String get(String name, String defaultValue) throws InvalidConfig {
         String value = get(name);
-        return value == null ? byDefault : value;
+        return value == null ? defaultValue : value;
     }
 
-    public boolean isOn(String name, boolean byDefault) throws InvalidConfig {
-        String value = get(name, String.valueOf(byDefault));
+    public boolean isOn(String name, boolean defaultValue) throws InvalidConfig {
+        String value = get(name, String.valueOf(defaultValue));
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "true", "yes", "1" -> true;
             case "false", "no", "0" -> false;

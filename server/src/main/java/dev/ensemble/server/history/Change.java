@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param before null if it was created
 /// @param after null if it was deleted
 /// @param client null if unknown: no client requested the change, or a leader of an older release
-///     proposed it
+///   proposed it
 public record Change(
         Position position,
         TxnHeader header,

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 ///
 /// @param txn a create, delete, setData, setACL or setCounters
 /// @param byServer whether no client or admin API caller requested it: a session close, the cleanup
-///     of a container or TTL znode, or the operator's change of a tenant
+///   of a container or TTL znode, or the operator's change of a tenant
 public record Operation(
         Position position, TxnHeader header, String path, Txn txn, boolean byServer) {
 

@@ -159,7 +159,7 @@ final class FastPathCodec {
     /// Reads a frame.
     ///
     /// @param in exactly one frame, without its length prefix. Its reader index is undefined
-    ///     afterwards
+    ///   afterwards
     /// @return null if [LinkCodec] must decode this frame
     /// @throws IllegalArgumentException if a value is out of range
     static @Nullable Received read(ByteBuf in, Payload.Codec payloads) {

@@ -25,10 +25,10 @@ final class HelloCheck {
     /// The reason for rejecting a connection as a link.
     ///
     /// @param laterStart number of a later start of the same disk that this member has seen; 0 for
-    ///     none
+    ///   none
     /// @param isCopy whether the process runs on a copy of a running member's disk
-    record Refusal(String reason, long laterStart, boolean isCopy) {
-        Refusal(String reason) {
+    record Rejection(String reason, long laterStart, boolean isCopy) {
+        Rejection(String reason) {
             this(reason, 0, false);
         }
     }
@@ -123,45 +123,45 @@ final class HelloCheck {
     ///
     /// @param dialed the myid that this member dialed; 0 if the other side dialed
     /// @param fetching whether this is a separate connection for a snapshot
-    @Nullable Refusal refusal(PeerProto.Hello hello, int dialed, boolean fetching) {
+    @Nullable Rejection rejection(PeerProto.Hello hello, int dialed, boolean fetching) {
         Hello theirs = LinkCodec.hello(hello);
         int to = hello.getTo();
         Hello mine = ownHello.get();
         int myid = theirs.myid();
         if (runsOnCopy) {
-            return new Refusal(copyReason(mine.myid()));
+            return new Rejection(copyReason(mine.myid()));
         }
         if (theirs.protocol() < LOWEST_PROTOCOL) {
-            return new Refusal(
+            return new Rejection(
                     String.format(
                             "member %d speaks peer protocol %d; the lowest supported one is %d",
                             myid, theirs.protocol(), LOWEST_PROTOCOL));
         }
         if (myid < 1 || myid > QuorumConfig.MAX_MYID) {
-            return new Refusal(
+            return new Rejection(
                     "myid " + myid + " is invalid: it must be 1 to " + QuorumConfig.MAX_MYID);
         }
         if (!mine.ensembleId().isEmpty()
                 && !theirs.ensembleId().isEmpty()
                 && !mine.ensembleId().equals(theirs.ensembleId())) {
-            return new Refusal(
+            return new Rejection(
                     String.format(
                             "member %d belongs to ensemble %s, member %d to %s",
                             myid, theirs.ensembleId(), mine.myid(), mine.ensembleId()));
         }
         if (to != 0 && to != mine.myid()) {
-            return new Refusal(
+            return new Rejection(
                     "member " + myid + " asks for member " + to + ", but this is " + mine.myid());
         }
         if (dialed != 0 && dialed != myid) {
-            return new Refusal("the address of member " + dialed + " belongs to member " + myid);
+            return new Rejection("the address of member " + dialed + " belongs to member " + myid);
         }
         if (myid == mine.myid()) {
-            return new Refusal("two members have the myid " + myid);
+            return new Rejection("two members have the myid " + myid);
         }
         LinkConnection present = links.apply(myid);
         if (present != null && present.hello().incarnation() != theirs.incarnation()) {
-            return new Refusal(
+            return new Rejection(
                     fetching
                             ? "member "
                                     + myid
@@ -178,11 +178,11 @@ final class HelloCheck {
     /// Another process never replaces an existing link, whatever its start counter. This does not
     /// delay a restart: the old link was closed with its process, or is closed when the rebooted
     /// host answers the heartbeat sent here with a TCP reset.
-    @Nullable Refusal processRefusal(PeerProto.Hello hello) {
+    @Nullable Rejection processRejection(PeerProto.Hello hello) {
         int myid = hello.getMyid();
         var start = new StartId(hello.getStarts(), hello.getProcess());
         if (secondProcesses.isCopy(start.process())) {
-            return new Refusal(copyReason(myid), 0, true);
+            return new Rejection(copyReason(myid), 0, true);
         }
         LinkConnection present = links.apply(myid);
         StartId latest = startCounters.laterStart(hello.getIncarnation(), start);
@@ -194,13 +194,13 @@ final class HelloCheck {
                 present.sendAlive();
             }
             // An older process must learn that it was replaced, or both would keep voting.
-            return new Refusal(
+            return new Rejection(
                     "another process of member " + myid + " is still linked",
                     isYounger || latest == null ? 0 : latest.number(),
                     false);
         }
         if (latest != null) {
-            return new Refusal(
+            return new Rejection(
                     String.format(
                             "the disk of member %d was rolled back: start %d after start %d",
                             myid, start.number(), latest.number()),
@@ -219,8 +219,8 @@ final class HelloCheck {
 
     /// Returns the reason why the certificate of the other end does not belong to the member that
     /// it claims to be; null if it does, or if none is needed.
-    @Nullable String identityRefusal(LinkConnection connection, int myid) {
-        return tls.refusal(
+    @Nullable String identityRejection(LinkConnection connection, int myid) {
+        return tls.rejection(
                 connection.session(),
                 new PeerTls.ExpectedPeer(
                         myid,

@@ -61,8 +61,8 @@ public final class Lifeline implements AutoCloseable {
     /// Opens the port in the background.
     ///
     /// @param wanted resolved addresses, which this host need not have yet. The hello carries only
-    ///     one port, so only addresses with the same port as the first are used. If that port is in
-    ///     use, another one is chosen
+    ///   one port, so only addresses with the same port as the first are used. If that port is in
+    ///   use, another one is chosen
     public static Lifeline open(List<InetSocketAddress> wanted) {
         var lifeline = new Lifeline(wanted);
         lifeline.thread.start();

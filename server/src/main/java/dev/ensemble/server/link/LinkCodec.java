@@ -104,7 +104,7 @@ public final class LinkCodec {
                                     .setRound(round)
                                     .setFull(full)
                                     .setSent(sentNanos));
-            case Message.HandOver(int successor, long lastZxid) ->
+            case Message.TransferLeadership(int successor, long lastZxid) ->
                     frame.setHandOver(
                             PeerProto.HandOver.newBuilder()
                                     .setSuccessor(successor)
@@ -120,7 +120,7 @@ public final class LinkCodec {
                                     .setTimeoutMillis(m.timeoutMillis())
                                     .setPassword(wrap(m.password()))
                                     .setIsUpgrade(m.isUpgrade()));
-            case Message.ConnectRefused(long sequence) ->
+            case Message.ConnectRejected(long sequence) ->
                     frame.setConnectRefused(
                             PeerProto.ConnectRefused.newBuilder().setSequence(sequence));
             case Message.SyncRequest(long sequence) ->
@@ -149,7 +149,7 @@ public final class LinkCodec {
     /// Returns the message in a frame; null for frames of the link itself, such as heartbeats.
     ///
     /// @throws IllegalArgumentException if the kind of message is unknown or a value is out of
-    ///     range
+    ///   range
     public @Nullable Message decode(Frame frame) {
         return switch (frame.getBodyCase()) {
             case HELLO,
@@ -199,14 +199,14 @@ public final class LinkCodec {
                             frame.getPong().getFull(),
                             frame.getPong().getSent());
             case HAND_OVER ->
-                    new Message.HandOver(
+                    new Message.TransferLeadership(
                             myid(frame.getHandOver().getSuccessor()),
                             zxid(frame.getHandOver().getLastZxid()));
             case REJECTED -> new Message.Rejected(frame.getRejected().getReason());
             case FORWARD -> forward(frame.getForward());
             case FORWARD_CONNECT -> forwardConnect(frame.getForwardConnect());
             case CONNECT_REFUSED ->
-                    new Message.ConnectRefused(frame.getConnectRefused().getSequence());
+                    new Message.ConnectRejected(frame.getConnectRefused().getSequence());
             case SYNC_REQUEST -> new Message.SyncRequest(frame.getSyncRequest().getSequence());
             case TREE_DIGEST ->
                     new Message.TreeDigest(

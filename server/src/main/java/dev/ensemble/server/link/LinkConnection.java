@@ -347,7 +347,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
             case WAITING -> {
                 switch (frame.getBodyCase()) {
                     case ACCEPTED -> links.table().linkUp(this, frame.getAccepted().getLink());
-                    case REFUSED -> handleRefused(frame.getRefused());
+                    case REFUSED -> handleRejected(frame.getRefused());
                     default -> throw unexpected(frame);
                 }
             }
@@ -355,7 +355,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
                 // The member with the larger myid decides first. The other one may still reject its
                 // hello.
                 if (frame.hasRefused()) {
-                    handleRefused(frame.getRefused());
+                    handleRejected(frame.getRefused());
                 } else {
                     handleMessage(frame);
                 }
@@ -377,16 +377,16 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
                 phase = Phase.CLOSED;
                 links.answerReturnProbe(channel, frame.getReturnProbe().getFingerprint());
             }
-            case REFUSED -> handleRefused(frame.getRefused());
+            case REFUSED -> handleRejected(frame.getRefused());
             default -> throw unexpected(frame);
         }
     }
 
     private void handleHello(PeerProto.Hello received) {
         Hello theirs = LinkCodec.hello(received);
-        HelloCheck.Refusal refusal = checkHello(received, theirs, false);
-        if (refusal != null) {
-            refuse(theirs.myid(), refusal);
+        HelloCheck.Rejection rejection = checkHello(received, theirs, false);
+        if (rejection != null) {
+            reject(theirs.myid(), rejection);
             return;
         }
         hello = theirs;
@@ -407,27 +407,27 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     private void handleFetch(Frame frame) {
         PeerProto.Fetch fetch = frame.getFetch();
         Hello theirs = LinkCodec.hello(fetch.getHello());
-        HelloCheck.Refusal refusal = checkHello(fetch.getHello(), theirs, true);
-        if (refusal != null) {
-            refuse(theirs.myid(), refusal);
+        HelloCheck.Rejection rejection = checkHello(fetch.getHello(), theirs, true);
+        if (rejection != null) {
+            reject(theirs.myid(), rejection);
             return;
         }
         phase = Phase.CLOSED; // No link: the [SnapshotSender] uses the channel from here on.
         links.serveSnapshot(channel, theirs.myid(), frame.getEpoch(), fetch);
     }
 
-    private HelloCheck.@Nullable Refusal checkHello(
+    private HelloCheck.@Nullable Rejection checkHello(
             PeerProto.Hello received, Hello theirs, boolean fetching) {
-        HelloCheck.Refusal refusal = links.hellos().refusal(received, dialed, fetching);
-        if (refusal != null) {
-            return refusal;
+        HelloCheck.Rejection rejection = links.hellos().rejection(received, dialed, fetching);
+        if (rejection != null) {
+            return rejection;
         }
-        String certificateRefusal = links.hellos().identityRefusal(this, theirs.myid());
-        if (certificateRefusal != null) {
-            return new HelloCheck.Refusal(certificateRefusal);
+        String certificateRejection = links.hellos().identityRejection(this, theirs.myid());
+        if (certificateRejection != null) {
+            return new HelloCheck.Rejection(certificateRejection);
         }
         // A member that fetches a snapshot is linked already, and its process was checked then.
-        return fetching ? null : links.hellos().processRefusal(received);
+        return fetching ? null : links.hellos().processRejection(received);
     }
 
     private void handleMessage(Frame frame) {
@@ -574,30 +574,31 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         send(links.hellos().hello(to, links.table().lastLinkNumber(to)));
     }
 
-    private void refuse(int myid, HelloCheck.Refusal refusal) {
-        links.problems().linkRefusedHere(dialed == 0 ? myid : dialed, refusal.reason(), host());
+    private void reject(int myid, HelloCheck.Rejection rejection) {
+        links.problems().linkRejectedHere(dialed == 0 ? myid : dialed, rejection.reason(), host());
         phase = Phase.CLOSED;
         Frame frame =
                 Frame.newBuilder()
                         .setRefused(
                                 PeerProto.Refused.newBuilder()
-                                        .setReason(refusal.reason())
-                                        .setLaterStart(refusal.laterStart())
-                                        .setIsCopy(refusal.isCopy()))
+                                        .setReason(rejection.reason())
+                                        .setLaterStart(rejection.laterStart())
+                                        .setIsCopy(rejection.isCopy()))
                         .build();
         var _ = channel.writeAndFlush(frame).addListener(ChannelFutureListener.CLOSE);
     }
 
-    private void handleRefused(PeerProto.Refused refused) {
+    private void handleRejected(PeerProto.Refused rejected) {
         int peer = dialed == 0 && hello != null ? hello.myid() : dialed;
-        links.problems().linkRefused(peer, "the member rejected the link: " + refused.getReason());
-        if ((refused.getIsCopy() || refused.getLaterStart() != 0)
+        links.problems()
+                .linkRejected(peer, "the member rejected the link: " + rejected.getReason());
+        if ((rejected.getIsCopy() || rejected.getLaterStart() != 0)
                 && peer != 0
-                && links.hellos().identityRefusal(this, peer) == null) {
-            if (refused.getIsCopy()) {
+                && links.hellos().identityRejection(this, peer) == null) {
+            if (rejected.getIsCopy()) {
                 links.withdrawAsCopy(peer);
             } else {
-                links.table().laterStartKnown(peer, refused.getLaterStart());
+                links.table().laterStartKnown(peer, rejected.getLaterStart());
             }
         }
         close();

@@ -189,7 +189,7 @@ final class LinkHeartbeats {
     /// Records that data has arrived on a link, before the member loop handles it.
     ///
     /// @param fromWork whether it included a message from the other member's loop, not only
-    ///     heartbeats
+    ///   heartbeats
     void heard(int myid, boolean fromWork) {
         long now = System.nanoTime();
         if (fromWork) {

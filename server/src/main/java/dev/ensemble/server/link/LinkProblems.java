@@ -97,7 +97,7 @@ final class LinkProblems {
         if (connection.dialed() != 0) {
             // If a link exists by now, the dial was canceled and did not fail.
             if (!isLinked.test(connection.dialed())) {
-                linkRefused(connection.dialed(), reason);
+                linkRejected(connection.dialed(), reason);
             }
             return;
         }
@@ -112,7 +112,7 @@ final class LinkProblems {
     }
 
     /// Records that one side has rejected the link. The same reason is not logged twice in a row.
-    void linkRefused(int peer, String reason) {
+    void linkRejected(int peer, String reason) {
         if (!reason.equals(warnings.put(peer, reason))) {
             LOG.atWarn()
                     .addKeyValue("peer", peer)
@@ -123,9 +123,9 @@ final class LinkProblems {
 
     /// Records that this member has rejected a link. If that myid is currently linked, the
     /// connection came from another process, and the status of the linked member is not affected.
-    void linkRefusedHere(int peer, String reason, String host) {
+    void linkRejectedHere(int peer, String reason, String host) {
         if (!isLinked.test(peer)) {
-            linkRefused(peer, reason);
+            linkRejected(peer, reason);
         } else if (!reason.equals(rejectedBesideLink.put(peer, reason))) {
             LOG.atWarn()
                     .addKeyValue("peer", peer)

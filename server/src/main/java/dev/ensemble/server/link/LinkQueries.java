@@ -76,7 +76,7 @@ public final class LinkQueries {
     /// Sends a query to another member.
     ///
     /// @return the reply, or an [IOException] with a user-facing reason. Completes on the link
-    ///     thread, so continue on another one
+    ///   thread, so continue on another one
     public CompletableFuture<byte[]> ask(int myid, String name, byte[] body, Duration timeout) {
         var reply = new CompletableFuture<byte[]>();
         try {

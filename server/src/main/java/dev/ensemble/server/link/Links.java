@@ -92,9 +92,9 @@ public final class Links implements MemberLinks, AutoCloseable {
 
     /// @param maxPendingBytes queued bytes above which a link is closed
     /// @param lifeline lets other members detect the exit of this process immediately; null for
-    ///     none
+    ///   none
     /// @param startCounters the latest known start of every disk, from earlier processes of this
-    ///     member
+    ///   member
     public record Options(
             InetSocketAddress bind,
             int maxFrameBytes,
@@ -127,7 +127,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         /// Receives events, in order.
         ///
         /// @return false if links should not be read until [Links#resume]. These events are
-        ///     accepted either way
+        ///   accepted either way
         boolean take(List<Event> events);
 
         /// Returns the number of turns that this member's peer loop has completed.

@@ -41,7 +41,7 @@ final class OutboundBatch {
     }
 
     /// @param encoded the frame without its length prefix, if the thread that runs the turn has
-    ///     encoded it
+    ///   encoded it
     private record Outbound(
             int to,
             int linkGeneration,

@@ -118,7 +118,7 @@ public final class SnapshotFetch implements AutoCloseable {
     /// and its epoch are the same.
     ///
     /// @throws IOException if the leader rejects the request, the data is corrupt, or the sink
-    ///     fails
+    ///   fails
     public void run(Sink sink) throws IOException {
         int left = maxAttempts;
         while (true) {

@@ -61,7 +61,7 @@ public final class SnapshotSender implements Links.SnapshotServer {
     public void serve(Channel channel, int myid, long epoch, PeerProto.Fetch fetch) {
         StateSource tree = trees.promised(myid, epoch, fetch.getZxid());
         if (tree == null) {
-            refuse(
+            reject(
                     channel,
                     String.format(
                             "no snapshot of %s for member %d in epoch %d",
@@ -77,15 +77,15 @@ public final class SnapshotSender implements Links.SnapshotServer {
         }
     }
 
-    private static void refuse(Channel channel, String reason) {
+    private static void reject(Channel channel, String reason) {
         LOG.atInfo()
                 .addKeyValue("reason", reason)
                 .log("rejecting a learner's request for a snapshot");
-        Frame refused =
+        Frame rejected =
                 Frame.newBuilder()
                         .setRefused(PeerProto.Refused.newBuilder().setReason(reason))
                         .build();
-        var _ = channel.writeAndFlush(refused).addListener(ChannelFutureListener.CLOSE);
+        var _ = channel.writeAndFlush(rejected).addListener(ChannelFutureListener.CLOSE);
     }
 
     private void run(Transfer transfer, int myid) {

@@ -137,7 +137,7 @@ public final class Inbox<T> {
     /// [#endTurn].
     ///
     /// @param maxCost the highest cost of a batch that the caller may take; -1 if it may not run
-    ///     any turn
+    ///   any turn
     /// @return null if the caller has no turn, as in [#tryBeginTurn]
     @Nullable Batch<T> tryBeginDueTurn(int maxCost) {
         lock.lock();

@@ -61,7 +61,7 @@ public final class LearnerLogReads implements AutoCloseable {
                     Thread.ofPlatform().name("log-read").daemon().factory());
 
     /// @param snapshotSizeFactor the log is read only if it is at most this many times as large as
-    ///     a snapshot; 0 or less means that learners always get a snapshot
+    ///   a snapshot; 0 or less means that learners always get a snapshot
     public LearnerLogReads(Store store, Inbox<Input> inbox, double snapshotSizeFactor) {
         this.store = store;
         this.inbox = inbox;
@@ -86,7 +86,7 @@ public final class LearnerLogReads implements AutoCloseable {
                 found = nextEntries(learner, after, maxBytes);
             } catch (IOException | IllegalArgumentException e) {
                 if (!(e instanceof NoSuchFileException)) {
-                    suspectDamage(after);
+                    requestScrub(after);
                 }
                 LOG.atWarn()
                         .log(
@@ -163,7 +163,7 @@ public final class LearnerLogReads implements AutoCloseable {
         List<LogEntry> read = reader.read(after, CHUNK_BYTES);
         if (read.isEmpty()) {
             if (after < store.syncedZxid()) {
-                suspectDamage(after);
+                requestScrub(after);
             }
             closeReader(learner);
         }
@@ -172,10 +172,10 @@ public final class LearnerLogReads implements AutoCloseable {
 
     /// Requests a scrubbing pass, only once: a learner that reconnects hits the same corruption
     /// again.
-    private void suspectDamage(long after) {
+    private void requestScrub(long after) {
         if (after != unreadableAfter) {
             unreadableAfter = after;
-            store.suspectDamage();
+            store.requestScrub();
         }
     }
 

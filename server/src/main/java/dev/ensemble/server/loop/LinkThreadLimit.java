@@ -40,7 +40,7 @@ final class LinkThreadLimit {
         return nowNanos - pausedUntilNanos >= 0;
     }
 
-    /// Returns the CPU time at the start of a turn, for [#turned].
+    /// Returns the CPU time at the start of a turn, for [#recordTurn].
     long begin(long nowNanos) {
         return nowNanos - measuredUntilNanos < 0 ? processorTime.getAsLong() : NOT_MEASURED;
     }
@@ -49,7 +49,7 @@ final class LinkThreadLimit {
     ///
     /// @param beganNanos time at which they began
     /// @param beganProcessorTime what [#begin] returned then
-    void turned(long beganNanos, long beganProcessorTime) {
+    void recordTurn(long beganNanos, long beganProcessorTime) {
         long now = clock.getAsLong();
         if (now - beganNanos <= LONG_TURN_NANOS) {
             return;

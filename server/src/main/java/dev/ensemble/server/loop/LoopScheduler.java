@@ -94,7 +94,7 @@ final class LoopScheduler {
         long beganNanos = System.nanoTime();
         long cpuNanos = linkThreadLimit.begin(beganNanos);
         turnOnCaller(linkThreadLimit.isFree(beganNanos) ? InputCost.SHORT_TURN : 0);
-        linkThreadLimit.turned(beganNanos, cpuNanos);
+        linkThreadLimit.recordTurn(beganNanos, cpuNanos);
         return hasRoom;
     }
 
@@ -108,7 +108,7 @@ final class LoopScheduler {
         if (batch != null) {
             long cpuNanos = linkThreadLimit.begin(beganNanos);
             turnsOnCaller(batch, InputCost.SHORT_TURN);
-            linkThreadLimit.turned(beganNanos, cpuNanos);
+            linkThreadLimit.recordTurn(beganNanos, cpuNanos);
         }
         return Math.max(inbox.nanosToDueTurn(), MIN_TIMER_NANOS);
     }

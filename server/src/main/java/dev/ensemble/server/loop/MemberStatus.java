@@ -64,24 +64,24 @@ public record MemberStatus(
     /// @param localSessions number of sessions that only this member knows
     /// @param replicationBytes heap size of the recent log and of the requests in flight
     /// @param paused whether this member accepts no more entries because its disk is full, while
-    ///     the others form a quorum without it
-    /// @param refusesGrowth whether this member leads and rejects writes that need space, because
-    ///     no quorum has free disk space
+    ///   the others form a quorum without it
+    /// @param rejectsGrowth whether this member leads and rejects writes that need space, because
+    ///   no quorum has free disk space
     public record Usage(
             Tree tree,
             TreeUsage treeUsage,
             int localSessions,
             long replicationBytes,
             boolean paused,
-            boolean refusesGrowth) {}
+            boolean rejectsGrowth) {}
 
     /// @param problem why the member makes too little progress to be ready; null if there is no
-    ///     problem
+    ///   problem
     /// @param unsyncedNanos age of the oldest write that is not on its disk
     /// @param roundTripNanos round-trip time to the most distant voter
     /// @param isLogDamaged whether its log awaits repair by other members
     /// @param electionObstacle why a connected majority elects no leader; null if nothing prevents
-    ///     it
+    ///   it
     /// @param cuts running members that cannot reach each other
     /// @param warnings warnings from the protocol code in the last few minutes
     public record Health(

@@ -66,10 +66,10 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     /// @param links [NoLinks] for a standalone server
     /// @param clients receives all outputs for clients, once per turn
     /// @param fetch opens the download of a snapshot from a leader; returns null if the leader's
-    ///     address is unknown
+    ///   address is unknown
     /// @param status receives a new [MemberStatus] several times a second
     /// @param distrust marks the data on disk as untrusted, so that the next start begins with an
-    ///     empty disk
+    ///   empty disk
     /// @param fatal receives the error after which the process must stop
     public record Collaborators(
             MemberLinks links,
@@ -119,7 +119,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     private final Member member;
     private final LearnerNeeds learnerNeeds;
     private final SnapshotDownloads downloads;
-    private final StateFlusher stateFlusher;
+    private final Checkpointer checkpointer;
     private final LearnerLogReads learnerLogReads;
     private final LongSupplier wallClock;
     private final FailureDetector.Timing heartbeatTiming;
@@ -171,7 +171,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             Hello hello,
             LearnerNeeds learnerNeeds,
             SnapshotDownloads downloads,
-            StateFlusher stateFlusher,
+            Checkpointer checkpointer,
             LearnerLogReads learnerLogReads,
             LongSupplier wallClock,
             FailureDetector.Timing heartbeatTiming,
@@ -181,7 +181,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         this.hello = hello;
         this.learnerNeeds = learnerNeeds;
         this.downloads = downloads;
-        this.stateFlusher = stateFlusher;
+        this.checkpointer = checkpointer;
         this.learnerLogReads = learnerLogReads;
         this.wallClock = wallClock;
         this.heartbeatTiming = heartbeatTiming;
@@ -332,7 +332,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         }
         endTurn(parts);
         long endedNanos = System.nanoTime();
-        requestLimit.turned(batch.items().size(), endedNanos - nowNanos);
+        requestLimit.recordTurn(batch.items().size(), endedNanos - nowNanos);
         String report = slowTurns.report(batch.items(), nowNanos, endedNanos);
         statistics.longTurns(slowTurns.count());
         if (report != null) {
@@ -443,7 +443,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             parts.links().setIdleLimit(idleLimitNanos);
         }
         // Before the replies, so that history and edits see every write that a client knows of.
-        stateFlusher.endTurn(member.tree(), member.peer().durableZxid(), nowNanos);
+        checkpointer.endTurn(member.tree(), member.peer().durableZxid(), nowNanos);
         if (!clientOutputs.isEmpty()) {
             List<Output> batch = clientOutputs;
             clientOutputs = new ArrayList<>();
@@ -475,10 +475,9 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
                 clientOutputs.add(published);
             }
             case Output.TreeReplaced(Tree tree) -> {
-                stateFlusher.replaced(tree);
+                checkpointer.replaced(tree);
                 downloads.installed();
-                isStatusOutdated =
-                        true; // The last status still holds the old tree.
+                isStatusOutdated = true; // The last status still holds the old tree.
                 clientOutputs.add(output);
             }
             case Output.Serving(boolean now) -> {
@@ -486,7 +485,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
                 isStatusOutdated = true;
                 clientOutputs.add(output);
             }
-            case Output.ConnectRefused _,
+            case Output.ConnectRejected _,
                     Output.LocalSessionAttached _,
                     Output.LocalSessionClosed _,
                     Output.SystemError _,
@@ -505,7 +504,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     }
 
     /// Replies to a membership change only once the new configuration is in the checkpoint (see
-    /// [StateFlusher]). After the reply, an administrator may stop the removed voters permanently.
+    /// [Checkpointer]). After the reply, an administrator may stop the removed voters permanently.
     private void answerStoredChanges() {
         while (!unstoredAnswers.isEmpty() && isStored(unstoredAnswers.getFirst().answer())) {
             Output.AdminAnswered answered = unstoredAnswers.removeFirst();
@@ -519,7 +518,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
 
     private boolean isStored(AdminAnswer answer) {
         return !(answer instanceof AdminAnswer.MembershipChanged(QuorumConfig ensemble))
-                || ensemble.version() <= stateFlusher.storedZxid();
+                || ensemble.version() <= checkpointer.storedZxid();
     }
 
     private void perform(Effect.External effect, Collaborators parts) {

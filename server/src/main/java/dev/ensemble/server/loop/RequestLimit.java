@@ -25,7 +25,7 @@ final class RequestLimit {
     ///
     /// Turns without inputs are ignored, since they do not show how long a request takes. They
     /// would lower the limit of an idle member, and so slow down the first burst of requests.
-    void turned(int handledInputs, long tookNanos) {
+    void recordTurn(int handledInputs, long tookNanos) {
         if (handledInputs == 0) {
             return;
         }

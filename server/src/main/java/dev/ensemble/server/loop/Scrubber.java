@@ -90,7 +90,7 @@ public final class Scrubber implements AutoCloseable {
     /// @param failed receives an error after which the process must stop
     public Scrubber(
             Store store,
-            StateFlusher stateFlusher,
+            Checkpointer checkpointer,
             Watchdog watchdog,
             long intervalMillis,
             RandomGenerator random,
@@ -98,7 +98,7 @@ public final class Scrubber implements AutoCloseable {
         this.watchdog = watchdog;
         this.onFailure = failed;
         this.schedule = new ScrubSchedule(intervalMillis, random, System.nanoTime());
-        this.scrub = store.scrub(stateFlusher::storeNow, this::suspectDamage);
+        this.scrub = store.scrub(checkpointer::storeNow, this::requestScrub);
     }
 
     public void start() {
@@ -122,7 +122,7 @@ public final class Scrubber implements AutoCloseable {
         return requested.minimalCompletionStage();
     }
 
-    private synchronized void suspectDamage() {
+    private synchronized void requestScrub() {
         suspected = true;
         notifyAll();
     }

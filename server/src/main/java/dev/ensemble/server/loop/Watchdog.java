@@ -53,7 +53,7 @@ public final class Watchdog implements AutoCloseable {
     private final Supplier<StartCounters> startCounters;
     private final BooleanSupplier isIdle;
     private final Inbox<Input> inbox;
-    private final StateFlusher stateFlusher;
+    private final Checkpointer checkpointer;
     private volatile long lowWaterBytes;
     private final CountDownLatch stop = new CountDownLatch(1);
     private final Thread thread =
@@ -62,29 +62,29 @@ public final class Watchdog implements AutoCloseable {
     private StartCounters storedCounters;
     private long trimmedAtZxid;
 
-    /// @param pulses one for each group of I/O threads
+    /// @param probes one for each group of I/O threads
     /// @param starts how often other members have started, as far as this one has seen
     /// @param isIdle whether the member writes nothing
     /// @param lowWaterBytes the disk is low with less free space than this; if negative, derived
-    ///     from the size of the volume, see `docs/configuration.md`
+    ///   from the size of the volume, see `docs/configuration.md`
     public Watchdog(
             Store store,
             LogWriter log,
-            List<ThreadProbe> pulses,
+            List<ThreadProbe> probes,
             Supplier<StartCounters> starts,
             BooleanSupplier isIdle,
             Inbox<Input> inbox,
-            StateFlusher stateFlusher,
+            Checkpointer checkpointer,
             long lowWaterBytes)
             throws IOException {
         this.store = store;
         this.log = log;
-        this.threadProbes = pulses;
+        this.threadProbes = probes;
         this.startCounters = starts;
         this.storedCounters = store.recovered().seenStarts();
         this.isIdle = isIdle;
         this.inbox = inbox;
-        this.stateFlusher = stateFlusher;
+        this.checkpointer = checkpointer;
         this.lowWaterBytes = lowWaterMark(store, lowWaterBytes);
         store.undoFiles().setLowWater(this.lowWaterBytes);
         this.space = new DiskSpace(store.freeBytes(), this.lowWaterBytes, false);
@@ -118,8 +118,8 @@ public final class Watchdog implements AutoCloseable {
                 }
                 storeStartCounters();
                 if (round % CHECKS_PER_PROBE == 0) {
-                    for (ThreadProbe pulse : threadProbes) {
-                        pulse.probe(System.nanoTime());
+                    for (ThreadProbe probe : threadProbes) {
+                        probe.probe(System.nanoTime());
                     }
                 }
             }
@@ -150,7 +150,7 @@ public final class Watchdog implements AutoCloseable {
     }
 
     private void trimHistory(boolean isDue) {
-        long stored = stateFlusher.storedZxid();
+        long stored = checkpointer.storedZxid();
         if (isDue || stored != trimmedAtZxid || store.undoFiles().needsTrim(space.freeBytes())) {
             trimmedAtZxid = stored;
             try {
@@ -187,7 +187,7 @@ public final class Watchdog implements AutoCloseable {
                 .addKeyValue("lowWaterBytes", current.lowWaterBytes())
                 .log(current.low() ? "the disk is nearly full" : "the disk has enough space again");
         store.setLowOnSpace(current.low());
-        stateFlusher.diskIsLow(current.low());
+        checkpointer.diskIsLow(current.low());
         inbox.add(new Input.PeerEvent(new Event.DiskSpace(current.low())));
     }
 
@@ -202,8 +202,8 @@ public final class Watchdog implements AutoCloseable {
         if (log.busyNanos(nowNanos) > LOG_THREAD_STUCK_NANOS && !store.isRepairingState()) {
             return "the log thread is stuck";
         }
-        for (ThreadProbe pulse : threadProbes) {
-            if (pulse.longestSilenceNanos(nowNanos) > IO_THREAD_STUCK_NANOS) {
+        for (ThreadProbe probe : threadProbes) {
+            if (probe.longestSilenceNanos(nowNanos) > IO_THREAD_STUCK_NANOS) {
                 return "an I/O thread is stuck";
             }
         }

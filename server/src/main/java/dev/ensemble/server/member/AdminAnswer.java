@@ -12,7 +12,7 @@ public sealed interface AdminAnswer {
     /// The leadership transfer is complete: the successor is established.
     ///
     /// @param leader myid of the new leader
-    record HandedOver(int leader) implements AdminAnswer {}
+    record Transferred(int leader) implements AdminAnswer {}
 
     /// The membership change is committed.
     ///
@@ -22,7 +22,7 @@ public sealed interface AdminAnswer {
     /// The tenant change is committed, or there was nothing to change.
     ///
     /// @param tree the tree after the change
-    record ClaimChanged(Tree tree) implements AdminAnswer {}
+    record TenantChanged(Tree tree) implements AdminAnswer {}
 
     /// The edits that succeeded are committed.
     ///
@@ -33,12 +33,12 @@ public sealed interface AdminAnswer {
     /// The request was rejected and changed nothing.
     ///
     /// @param version version of the committed configuration
-    record Refused(String reason, long version) implements AdminAnswer {}
+    record Rejected(String reason, long version) implements AdminAnswer {}
 
     /// The transfer began, but the successor did not catch up in time. This member remains leader.
     ///
     /// @param version version of the committed configuration
-    record HandOverFailed(String reason, long version) implements AdminAnswer {}
+    record TransferFailed(String reason, long version) implements AdminAnswer {}
 
     /// This member is not the leader, so the caller must retry at another member.
     ///

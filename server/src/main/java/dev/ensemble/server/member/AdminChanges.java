@@ -23,8 +23,8 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     /// A leadership transfer in progress.
     ///
     /// @param isForChange whether it was started by a membership change that would remove this
-    ///     leader. The reply then redirects the caller to the new leader
-    private record PendingHandOver(long adminRequestId, boolean isForChange) {}
+    ///   leader. The reply then redirects the caller to the new leader
+    private record PendingTransfer(long adminRequestId, boolean isForChange) {}
 
     /// A proposed membership change that is not committed yet.
     private record PendingChange(long adminRequestId, long zxid) {}
@@ -36,9 +36,9 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     private final ToLongFunction<Txn> propose;
 
     /// Admin requests that wait for the leadership transfer to finish.
-    private final List<PendingHandOver> pendingHandOvers = new ArrayList<>();
+    private final List<PendingTransfer> pendingTransfers = new ArrayList<>();
 
-    /// The successor that [#pendingHandOvers] wait for after this member has left its role; 0
+    /// The successor that [#pendingTransfers] wait for after this member has left its role; 0
     /// before.
     private int successor;
 
@@ -51,31 +51,31 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     }
 
     /// Transfers leadership to the requested member.
-    void handOver(Input.HandOver request) {
+    void transferLeadership(Input.TransferLeadership request) {
         int self = peer.identity().myid();
-        if (refuseUnlessLeading(request.adminRequestId())
-                || refuseOtherVersion(request.adminRequestId(), request.version())) {
+        if (rejectUnlessLeading(request.adminRequestId())
+                || rejectOtherVersion(request.adminRequestId(), request.version())) {
             return;
         }
         if (request.to() == self) {
             state.out.accept(
                     new Output.AdminAnswered(
-                            request.adminRequestId(), new AdminAnswer.HandedOver(self)));
+                            request.adminRequestId(), new AdminAnswer.Transferred(self)));
             return;
         }
-        String refusal =
-                peer.beginHandOver(request.to(), peer.configuration().voters(), state.effects::add);
-        if (refusal == null) {
-            pendingHandOvers.add(new PendingHandOver(request.adminRequestId(), false));
+        String rejection =
+                peer.beginTransfer(request.to(), peer.configuration().voters(), state.effects::add);
+        if (rejection == null) {
+            pendingTransfers.add(new PendingTransfer(request.adminRequestId(), false));
         } else {
-            refuse(request.adminRequestId(), refusal);
+            reject(request.adminRequestId(), rejection);
         }
     }
 
     /// Proposes the requested membership change.
     void changeMembers(Input.ChangeMembers request) {
-        if (refuseUnlessLeading(request.adminRequestId())
-                || refuseOtherVersion(request.adminRequestId(), request.version())) {
+        if (rejectUnlessLeading(request.adminRequestId())
+                || rejectOtherVersion(request.adminRequestId(), request.version())) {
             return;
         }
         QuorumConfig present = peer.configuration();
@@ -92,11 +92,11 @@ final class AdminChanges implements Reconfiguration.LeaderView {
                             request.adminRequestId(), new AdminAnswer.MembershipChanged(present)));
             return;
         }
-        String refusal = refusal(present, next);
-        if (refusal != null) {
-            refuse(request.adminRequestId(), refusal);
+        String rejection = rejection(present, next);
+        if (rejection != null) {
+            reject(request.adminRequestId(), rejection);
         } else if (!next.mayLead(peer.identity().myid())) {
-            handOverFirst(request.adminRequestId(), next);
+            transferFirst(request.adminRequestId(), next);
         } else {
             proposeChange(request.adminRequestId(), next);
         }
@@ -104,14 +104,14 @@ final class AdminChanges implements Reconfiguration.LeaderView {
 
     /// Proposes the highest feature level of this release, if every member supports it.
     void raiseFeatureLevel(long adminRequestId) {
-        if (refuseUnlessLeading(adminRequestId)) {
+        if (rejectUnlessLeading(adminRequestId)) {
             return;
         }
         FeatureLevels levels = Objects.requireNonNull(peer.featureLevels());
         QuorumConfig present = peer.configuration();
         String obstacle = isPending() ? "a membership change is in progress" : levels.obstacle();
         if (obstacle != null) {
-            refuse(adminRequestId, obstacle);
+            reject(adminRequestId, obstacle);
         } else if (levels.supported() > present.featureLevel()) {
             proposeChange(adminRequestId, present.withFeatureLevel(levels.supported()));
         } else {
@@ -124,13 +124,13 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     private void proposeChange(long adminRequestId, QuorumConfig next) {
         long zxid = propose.applyAsLong(new Txn.Configure(next));
         if (zxid == 0) {
-            refuse(adminRequestId, "this member is transferring its leadership");
+            reject(adminRequestId, "this member is transferring its leadership");
         } else {
             pendingChanges.addLast(new PendingChange(adminRequestId, zxid));
         }
     }
 
-    private @Nullable String refusal(QuorumConfig present, QuorumConfig next) {
+    private @Nullable String rejection(QuorumConfig present, QuorumConfig next) {
         if (isPending()) {
             return "a membership change is in progress";
         }
@@ -153,16 +153,16 @@ final class AdminChanges implements Reconfiguration.LeaderView {
 
     /// Transfers leadership instead of proposing the change, since a leader must not commit a
     /// change that ends its own leadership.
-    private void handOverFirst(long adminRequestId, QuorumConfig next) {
-        String refusal = peer.beginHandOver(0, next.possibleLeaders(), state.effects::add);
-        if (refusal != null) {
-            refuse(
+    private void transferFirst(long adminRequestId, QuorumConfig next) {
+        String rejection = peer.beginTransfer(0, next.possibleLeaders(), state.effects::add);
+        if (rejection != null) {
+            reject(
                     adminRequestId,
                     "the change would remove the leader, which cannot transfer"
                             + " leadership: "
-                            + refusal);
+                            + rejection);
         } else {
-            pendingHandOvers.add(new PendingHandOver(adminRequestId, true));
+            pendingTransfers.add(new PendingTransfer(adminRequestId, true));
         }
     }
 
@@ -192,14 +192,14 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     /// Begins a leadership transfer to a member that can lead in the new configuration.
     ///
     /// @return whether it has begun
-    boolean beginHandOver(Txn txn) {
+    boolean beginTransfer(Txn txn) {
         return txn instanceof Txn.Configure(QuorumConfig next)
-                && peer.beginHandOver(0, next.possibleLeaders(), state.effects::add) == null;
+                && peer.beginTransfer(0, next.possibleLeaders(), state.effects::add) == null;
     }
 
     /// Rejects the request if this member is not the leader.
-    private boolean refuseUnlessLeading(long adminRequestId) {
-        if (peer.nextZxid() != 0 || peer.isHandingOver()) {
+    private boolean rejectUnlessLeading(long adminRequestId) {
+        if (peer.nextZxid() != 0 || peer.isTransferring()) {
             return false;
         }
         int leader = peer.leader() == peer.identity().myid() ? 0 : peer.leader();
@@ -210,28 +210,28 @@ final class AdminChanges implements Reconfiguration.LeaderView {
 
     /// Rejects a request that was made for an outdated configuration. A negative version matches
     /// any.
-    private boolean refuseOtherVersion(long adminRequestId, long version) {
+    private boolean rejectOtherVersion(long adminRequestId, long version) {
         if (version < 0 || version == peer.configuration().version()) {
             return false;
         }
-        refuse(adminRequestId, "the configuration version has changed: read it and retry");
+        reject(adminRequestId, "the configuration version has changed: read it and retry");
         return true;
     }
 
-    void refuse(long adminRequestId, String reason) {
-        var answer = new AdminAnswer.Refused(reason, peer.configuration().version());
+    void reject(long adminRequestId, String reason) {
+        var answer = new AdminAnswer.Rejected(reason, peer.configuration().version());
         state.out.accept(new Output.AdminAnswered(adminRequestId, answer));
     }
 
     /// Answers the waiting requests, since this member remains leader.
-    void handOverFailed(int to) {
-        for (PendingHandOver handOver : pendingHandOvers) {
+    void transferFailed(int to) {
+        for (PendingTransfer transfer : pendingTransfers) {
             String reason =
                     "member " + to + " did not catch up in time; this member remains leader";
-            var answer = new AdminAnswer.HandOverFailed(reason, peer.configuration().version());
-            state.out.accept(new Output.AdminAnswered(handOver.adminRequestId(), answer));
+            var answer = new AdminAnswer.TransferFailed(reason, peer.configuration().version());
+            state.out.accept(new Output.AdminAnswered(transfer.adminRequestId(), answer));
         }
-        pendingHandOvers.clear();
+        pendingTransfers.clear();
     }
 
     /// Answers the requests whose configuration is committed now.
@@ -246,16 +246,16 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     }
 
     /// Answers the transfer requests once the successor is established or has failed.
-    void answerFinishedHandOver() {
-        if (pendingHandOvers.isEmpty()) {
+    void answerFinishedTransfer() {
+        if (pendingTransfers.isEmpty()) {
             successor = 0;
             return;
         }
         boolean followsSuccessor = successor != 0 && peer.leader() == successor;
-        if (peer.isHandingOver() || (followsSuccessor && !peer.hasEstablishedLeader())) {
+        if (peer.isTransferring() || (followsSuccessor && !peer.hasEstablishedLeader())) {
             return;
         }
-        for (PendingHandOver handOver : pendingHandOvers) {
+        for (PendingTransfer transfer : pendingTransfers) {
             AdminAnswer answer;
             if (!followsSuccessor) {
                 answer =
@@ -264,18 +264,18 @@ final class AdminChanges implements Reconfiguration.LeaderView {
                                         + " a leader: "
                                         + peer.lookingReason(),
                                 0);
-            } else if (handOver.isForChange()) {
+            } else if (transfer.isForChange()) {
                 answer =
                         new AdminAnswer.NotLeader(
                                 "the change would remove the leader, which has transferred"
                                         + " leadership: retry on the new leader",
                                 successor);
             } else {
-                answer = new AdminAnswer.HandedOver(successor);
+                answer = new AdminAnswer.Transferred(successor);
             }
-            state.out.accept(new Output.AdminAnswered(handOver.adminRequestId(), answer));
+            state.out.accept(new Output.AdminAnswered(transfer.adminRequestId(), answer));
         }
-        pendingHandOvers.clear();
+        pendingTransfers.clear();
         successor = 0;
     }
 
@@ -284,7 +284,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         if (successor == 0) {
             successor = peer.leader();
         }
-        answerFinishedHandOver();
+        answerFinishedTransfer();
         for (PendingChange change : pendingChanges) {
             String reason =
                     "this member is no longer leader: read the configuration to see whether the"

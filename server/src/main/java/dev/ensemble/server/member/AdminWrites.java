@@ -7,7 +7,7 @@ import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.edit.EditBatch;
-import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.request.TxnPreparer;
 
 import java.util.ArrayDeque;
@@ -23,7 +23,7 @@ final class AdminWrites {
     /// A request that is answered once a transaction is committed.
     ///
     /// @param isProposed whether the request proposed that transaction. Otherwise the request had
-    ///     nothing to change as of that transaction
+    ///   nothing to change as of that transaction
     /// @param answer builds the answer from the committed tree
     private record Pending(
             long adminRequestId,
@@ -46,13 +46,13 @@ final class AdminWrites {
         this.propose = propose;
     }
 
-    void change(Input.ChangeClaim request, Tree outlook) {
+    void change(Input.ChangeTenant request, Tree outlook) {
         long id = request.adminRequestId();
         switch (request.change().decide(outlook)) {
-            case ClaimChange.Decision.Nothing() ->
-                    answerAfter(id, outlook, AdminAnswer.ClaimChanged::new);
-            case ClaimChange.Decision.Refuse(String reason) -> refuse(id, reason);
-            case ClaimChange.Decision.Propose(Txn txn) -> {
+            case TenantChange.Decision.Nothing() ->
+                    answerAfter(id, outlook, AdminAnswer.TenantChanged::new);
+            case TenantChange.Decision.Reject(String reason) -> reject(id, reason);
+            case TenantChange.Decision.Propose(Txn txn) -> {
                 String overcommitment = state.treeLimit.overcommitment(request.change(), outlook);
                 if (overcommitment == null) {
                     propose(
@@ -61,9 +61,9 @@ final class AdminWrites {
                             "",
                             outlook,
                             state.treeLimit.isReached(outlook),
-                            AdminAnswer.ClaimChanged::new);
+                            AdminAnswer.TenantChanged::new);
                 } else {
-                    refuse(id, overcommitment);
+                    reject(id, overcommitment);
                 }
             }
         }
@@ -74,7 +74,7 @@ final class AdminWrites {
         EditBatch batch = request.batch();
         if (batch.planZxid() != EditBatch.NO_PLAN
                 && state.tree.ensemble().featureLevel() < QuorumConfig.UNDO_FEATURE_LEVEL) {
-            refuse(id, "an undo needs feature level " + QuorumConfig.UNDO_FEATURE_LEVEL);
+            reject(id, "an undo needs feature level " + QuorumConfig.UNDO_FEATURE_LEVEL);
             return;
         }
         EditBatch.Decision decision = batch.decide(preparer, outlook, state.wallMillis);
@@ -108,12 +108,12 @@ final class AdminWrites {
             boolean isTreeFull,
             Function<Tree, AdminAnswer> answer) {
         if (state.peer.isOutOfSpace()
-                && FullDiskPolicy.refuseIfGrowing(txn, outlook) instanceof Txn.RefusedMulti) {
+                && FullDiskPolicy.rejectIfGrowing(txn, outlook) instanceof Txn.RejectedMulti) {
             notNow(id, "no quorum of the members has free disk space");
             return;
         }
         if (isTreeFull
-                && FullDiskPolicy.refuseIfGrowing(txn, outlook) instanceof Txn.RefusedMulti) {
+                && FullDiskPolicy.rejectIfGrowing(txn, outlook) instanceof Txn.RejectedMulti) {
             notNow(id, "the tree has reached its heap limit");
             return;
         }
@@ -130,7 +130,7 @@ final class AdminWrites {
         while (!pending.isEmpty() && pending.peekFirst().zxid() <= applied.zxid()) {
             Pending done = pending.removeFirst();
             if (done.isProposed() && applied.result() instanceof TxnResult.Failed) {
-                refuse(
+                reject(
                         done.adminRequestId(),
                         "the change does not fit into one transaction: raise jute.maxbuffer");
             } else {
@@ -153,10 +153,10 @@ final class AdminWrites {
         answer(adminRequestId, new AdminAnswer.NotLeader(reason, leader));
     }
 
-    private void refuse(long adminRequestId, String reason) {
+    private void reject(long adminRequestId, String reason) {
         answer(
                 adminRequestId,
-                new AdminAnswer.Refused(reason, state.peer.configuration().version()));
+                new AdminAnswer.Rejected(reason, state.peer.configuration().version()));
     }
 
     private void answer(long adminRequestId, AdminAnswer answer) {

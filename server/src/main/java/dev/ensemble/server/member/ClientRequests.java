@@ -103,7 +103,7 @@ final class ClientRequests {
 
     void connect(Input.Connect input) {
         if (input.session() == 0 && input.password().length != Session.PASSWORD_BYTES) {
-            state.out.accept(new Output.ConnectRefused(input.connection()));
+            state.out.accept(new Output.ConnectRejected(input.connection()));
             return;
         }
         submit(new PendingRequest.PendingConnect(input));
@@ -142,7 +142,7 @@ final class ClientRequests {
             localSessions.touch(session, state.nowNanos);
         }
         // A report never waits in the backlog: its lease may be confirmed meanwhile.
-        if (state.mayPropose() || state.peer.isHandingOver()) {
+        if (state.mayPropose() || state.peer.isTransferring()) {
             proposer.touch(touched);
         } else if (state.peer.isInSync()) {
             for (int from = 0; from < touched.length; from += MAX_TOUCHED_PER_MESSAGE) {
@@ -168,15 +168,15 @@ final class ClientRequests {
                         dispatch(sequence, request);
                     }
                 },
-                () -> refuse(sequence, request));
+                () -> reject(sequence, request));
     }
 
     /// Rejects a request after an internal error. Nothing has been proposed for it.
-    private void refuse(long sequence, PendingRequest request) {
+    private void reject(long sequence, PendingRequest request) {
         pending.remove(sequence);
         switch (request) {
             case PendingRequest.PendingConnect(Input.Connect connect) ->
-                    state.out.accept(new Output.ConnectRefused(connect.connection()));
+                    state.out.accept(new Output.ConnectRejected(connect.connection()));
             case PendingRequest.PendingWrite(Input.Write write) ->
                     state.out.accept(new Output.SystemError(write.connection(), write.number()));
             case PendingRequest.PendingSync(Input.Sync sync) ->
@@ -199,14 +199,14 @@ final class ClientRequests {
         if (state.mayPropose()) {
             proposer.request(state.myid(), state.peer.identity().incarnation(), message);
         } else {
-            state.sendToLeader(fitting(message));
+            state.sendToLeader(withinFrameLimit(message));
         }
     }
 
     /// Returns the message to send to the leader. A write that is too large for a frame is replaced
     /// by a request that the leader rejects, so that the rejection keeps its place in the session's
     /// order.
-    private Message fitting(Message message) {
+    private Message withinFrameLimit(Message message) {
         if (!(message instanceof Message.Forward forward)) {
             return message;
         }
@@ -262,7 +262,7 @@ final class ClientRequests {
                             input.password(),
                             state.nowNanos);
             if (session == null) {
-                state.out.accept(new Output.ConnectRefused(input.connection()));
+                state.out.accept(new Output.ConnectRejected(input.connection()));
                 return true;
             }
         } else if (input.session() == 0 && options.localSessions()) {
@@ -368,14 +368,14 @@ final class ClientRequests {
 
     /// Handles a reply from the leader that is not a transaction.
     ///
-    /// @param answer [Message.ConnectRefused] or [Message.SyncReply]
+    /// @param answer [Message.ConnectRejected] or [Message.SyncReply]
     void onLeaderAnswer(Message answer) {
         switch (answer) {
-            case Message.ConnectRefused(long sequence) -> {
+            case Message.ConnectRejected(long sequence) -> {
                 if (pending.get(sequence)
                         instanceof PendingRequest.PendingConnect(Input.Connect connect)) {
                     pending.remove(sequence);
-                    state.out.accept(new Output.ConnectRefused(connect.connection()));
+                    state.out.accept(new Output.ConnectRejected(connect.connection()));
                 }
             }
             case Message.SyncReply(long sequence, long zxid) -> {

@@ -4,7 +4,7 @@ package dev.ensemble.server.member;
 ///
 /// @param maxPerMinute maximum number of removals per minute
 /// @param maxNeverUsedMillis age at which a container that never had a child is removed; 0 for
-///     never
+///   never
 public record ContainerReaperOptions(
         int checkIntervalMillis, int maxPerMinute, long maxNeverUsedMillis) {
     /// ZooKeeper's defaults.

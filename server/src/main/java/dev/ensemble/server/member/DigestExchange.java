@@ -23,7 +23,7 @@ final class DigestExchange {
         }
         long digest = state.tree.digest();
         if (state.mayPropose()) {
-            judge(state.myid(), zxid, digest);
+            compare(state.myid(), zxid, digest);
         } else if (state.peer.isInSync()) {
             state.sendToLeader(message(zxid, digest, false));
         }
@@ -36,7 +36,7 @@ final class DigestExchange {
         if (message.wrong() && !state.mayPropose()) {
             distrustOwnDisk(message.zxid()); // only a leader sends this, and only to learners
         } else if (!message.wrong() && isCompared(from, incarnation)) {
-            judge(from, message.zxid(), message.digest());
+            compare(from, message.zxid(), message.digest());
         }
     }
 
@@ -50,7 +50,7 @@ final class DigestExchange {
     }
 
     /// Counts a report, and acts if a majority disagrees with some member.
-    private void judge(int member, long zxid, long digest) {
+    private void compare(int member, long zxid, long digest) {
         DigestTally.Verdict verdict =
                 tally.report(member, zxid, digest, state.peer.configuration());
         if (verdict.undecided()) {

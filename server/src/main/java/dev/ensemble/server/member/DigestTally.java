@@ -51,7 +51,7 @@ final class DigestTally {
         for (long candidate : Set.copyOf(checkpoint.digests().values())) {
             if (ensemble.isQuorum(
                     id -> Long.valueOf(candidate).equals(checkpoint.digests().get(id)))) {
-                return judge(checkpoint, candidate);
+                return compare(checkpoint, candidate);
             }
         }
         Set<Integer> voters = ensemble.voters();
@@ -59,7 +59,7 @@ final class DigestTally {
         return new Verdict(Set.of(), 0, all);
     }
 
-    private static Verdict judge(Checkpoint checkpoint, long majorityDigest) {
+    private static Verdict compare(Checkpoint checkpoint, long majorityDigest) {
         var wrong = new TreeSet<Integer>();
         checkpoint
                 .digests()

@@ -17,19 +17,19 @@ import java.util.function.Predicate;
 /// needs one to delete anything.
 final class FullDiskPolicy {
     /// Error code of these rejections, the one that ZooKeeper uses for an exceeded quota.
-    static final Code REFUSAL = Code.QUOTA_EXCEEDED;
+    static final Code REJECTION = Code.QUOTA_EXCEEDED;
 
     private FullDiskPolicy() {}
 
     /// Returns the transaction, or its rejection if it grows the data.
-    static Txn refuseIfGrowing(Txn txn, Tree outlook) {
-        return grows(txn, outlook) ? refuse(txn, part -> grows(part, outlook)) : txn;
+    static Txn rejectIfGrowing(Txn txn, Tree outlook) {
+        return grows(txn, outlook) ? reject(txn, part -> grows(part, outlook)) : txn;
     }
 
     /// Returns the rejection of a write. In a `multi`, the first part that `grows` gets the code.
-    static Txn refuse(Txn txn, Predicate<Txn> grows) {
+    static Txn reject(Txn txn, Predicate<Txn> grows) {
         if (!(txn instanceof Txn.Multi(List<Txn> parts))) {
-            return new Txn.Refused(REFUSAL);
+            return new Txn.Rejected(REJECTION);
         }
         var codes = new ArrayList<Code>(parts.size());
         boolean failed = false;
@@ -38,10 +38,10 @@ final class FullDiskPolicy {
                 codes.add(Code.RUNTIME_INCONSISTENCY);
             } else {
                 failed = grows.test(part);
-                codes.add(failed ? REFUSAL : Code.OK);
+                codes.add(failed ? REJECTION : Code.OK);
             }
         }
-        return new Txn.RefusedMulti(codes);
+        return new Txn.RejectedMulti(codes);
     }
 
     private static boolean grows(Txn txn, Tree outlook) {
@@ -55,8 +55,8 @@ final class FullDiskPolicy {
                     Txn.SetAcl _,
                     Txn.Check _,
                     Txn.SetCounters _,
-                    Txn.Refused _,
-                    Txn.RefusedMulti _,
+                    Txn.Rejected _,
+                    Txn.RejectedMulti _,
                     Txn.CreateSession _,
                     Txn.AttachSession _,
                     Txn.CloseSession _,

@@ -5,7 +5,7 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.edit.EditBatch;
-import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.zab.Event;
 
 import java.util.List;
@@ -43,7 +43,7 @@ public sealed interface Input {
     /// A write on a connection that has a session.
     ///
     /// @param attachZxid zxid of the transaction that attached the session to this connection, from
-    ///     its [Output.Published]
+    ///   its [Output.Published]
     record Write(
             long connection,
             long number,
@@ -64,7 +64,7 @@ public sealed interface Input {
     /// @param adminRequestId id of the request, which [Output.AdminAnswered] echoes
     /// @param to myid of the new leader; 0 for any other voter
     /// @param version version of the configuration that the request was made for; negative for any
-    record HandOver(long adminRequestId, int to, long version) implements Input {}
+    record TransferLeadership(long adminRequestId, int to, long version) implements Input {}
 
     /// An operator asks for a membership change. `leaving` is applied before `joining`.
     record ChangeMembers(
@@ -78,7 +78,7 @@ public sealed interface Input {
     record RaiseFeatureLevel(long adminRequestId) implements Input {}
 
     /// An operator requests a change to a tenant.
-    record ChangeClaim(long adminRequestId, ClaimChange change) implements Input {}
+    record ChangeTenant(long adminRequestId, TenantChange change) implements Input {}
 
     /// A caller of the admin port changes znodes.
     record EditZnodes(long adminRequestId, EditBatch batch) implements Input {}

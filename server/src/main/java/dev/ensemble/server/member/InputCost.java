@@ -30,7 +30,7 @@ public final class InputCost {
             case Input.PeerEvent(Event.LogRead _),
                     Input.PeerEvent(Event.EntriesFound _),
                     Input.SnapshotLoaded _,
-                    Input.ChangeClaim _,
+                    Input.ChangeTenant _,
                     Input.EditZnodes _ ->
                     LONG_TURN;
             default -> 1;

@@ -102,7 +102,7 @@ public final class Member {
     ///
     /// @param nowNanos monotonic time
     /// @param wallMillis wall clock, used only for the times that clients see in a Stat, and for
-    ///     TTL
+    ///   TTL
     /// @param out receives the outputs, in order
     public void step(Input input, long nowNanos, long wallMillis, Consumer<Output> out) {
         state.nowNanos = nowNanos;
@@ -137,11 +137,11 @@ public final class Member {
             case Input.Wake _ -> {}
             case Input.RequestError(String kind, Throwable cause) ->
                     state.out.accept(new Output.RequestError(kind, cause));
-            case Input.HandOver request ->
+            case Input.TransferLeadership request ->
                     change(
                             request,
                             request.adminRequestId(),
-                            () -> proposer.changes().handOver(request));
+                            () -> proposer.changes().transferLeadership(request));
             case Input.ChangeMembers request ->
                     change(
                             request,
@@ -151,11 +151,11 @@ public final class Member {
                     change(input, id, () -> proposer.changes().raiseFeatureLevel(id));
             case Input.EditZnodes request ->
                     change(request, request.adminRequestId(), () -> proposer.edit(request));
-            case Input.ChangeClaim request ->
+            case Input.ChangeTenant request ->
                     change(
                             request.change(),
                             request.adminRequestId(),
-                            () -> proposer.changeClaim(request));
+                            () -> proposer.changeTenant(request));
         }
         do {
             perform();
@@ -200,7 +200,7 @@ public final class Member {
         }
         peer().step(event, state.nowNanos, state.effects::add);
         perform();
-        proposer.changes().answerFinishedHandOver();
+        proposer.changes().answerFinishedTransfer();
         if (clientRequests.hasReportedAllBy(peer().confirmedNanos())) {
             sessionReports.confirm();
         }
@@ -220,7 +220,7 @@ public final class Member {
 
     private void change(Object request, long adminRequestId, Runnable decision) {
         guard.decide(
-                request, decision, () -> proposer.changes().refuse(adminRequestId, INTERNAL_ERROR));
+                request, decision, () -> proposer.changes().reject(adminRequestId, INTERNAL_ERROR));
     }
 
     private void perform() {
@@ -233,9 +233,9 @@ public final class Member {
                 case Effect.QuorumConfirmed(long heartbeat) ->
                         proposer.onQuorumConfirmed(heartbeat);
                 case Effect.InSync _ -> inSync();
-                case Effect.HandOverFailed(int successor) -> {
-                    proposer.changes().handOverFailed(successor);
-                    proposer.handOverFailed();
+                case Effect.TransferFailed(int successor) -> {
+                    proposer.changes().transferFailed(successor);
+                    proposer.transferFailed();
                     backlog.runDue();
                 }
                 case Effect.RoleChanged changed -> {
@@ -296,7 +296,7 @@ public final class Member {
                 state.treeLimit.clientsReported(from, clientBytes);
             }
             case Message.TreeDigest digest -> digestExchange.onDigest(from, incarnation, digest);
-            case Message.ConnectRefused _, Message.SyncReply _ -> onLeaderAnswer(message);
+            case Message.ConnectRejected _, Message.SyncReply _ -> onLeaderAnswer(message);
             default -> throw new IllegalStateException("relayed: " + message);
         }
     }
@@ -401,7 +401,7 @@ public final class Member {
     /// and the end of an election or a leadership transfer submits all waiting requests.
     public boolean hasLongWorkPending() {
         return !peer().isInSync()
-                || peer().isHandingOver()
+                || peer().isTransferring()
                 || hasMoreDue()
                 || (!state.mayPropose()
                         && peer().history().uncommittedBytes() > InputCost.SHORT_WORK_BYTES);

@@ -15,7 +15,7 @@ public sealed interface Output {
     /// then moves to the new tree, then sends the reply.
     ///
     /// @param connection the connection of this member that asked; 0 if another member's client
-    ///     did. After an attach ([TxnResult.Attached]) this connection has the session
+    ///   did. After an attach ([TxnResult.Attached]) this connection has the session
     /// @param number number of the request
     record Published(AppliedTxn applied, long connection, long number) implements Output {}
 
@@ -25,7 +25,7 @@ public sealed interface Output {
 
     /// The session does not exist, or the password is wrong. The client gets a connect response
     /// with zeros, and the connection is closed.
-    record ConnectRefused(long connection) implements Output {}
+    record ConnectRejected(long connection) implements Output {}
 
     /// A local session was attached to the connection.
     record LocalSessionAttached(long connection, Session session) implements Output {}

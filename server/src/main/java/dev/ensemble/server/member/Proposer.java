@@ -63,12 +63,17 @@ final class Proposer {
     /// @param zxid transaction that must be committed first
     /// @param heartbeat number of the heartbeat that must be confirmed first
     /// @param answer the rejection of a connect, or the reply to a sync
-    /// @param refused the rejected connect, if its session was unknown
+    /// @param rejected the rejected connect, if its session was unknown
     private record UnconfirmedAnswer(
-            int to, long zxid, long heartbeat, Message answer, @Nullable RefusedConnect refused) {}
+            int to,
+            long zxid,
+            long heartbeat,
+            Message answer,
+            @Nullable RejectedConnect rejected) {}
 
     /// @param syncNumber the sender's sync number at the time of the request, see [SessionCloser]
-    private record RefusedConnect(Origin origin, Message.ForwardConnect request, long syncNumber) {}
+    private record RejectedConnect(
+            Origin origin, Message.ForwardConnect request, long syncNumber) {}
 
     private final MemberState state;
     private final RequestGuard guard;
@@ -104,13 +109,13 @@ final class Proposer {
 
     /// Set while a `reconfig` runs that was queued during a failed leadership transfer. It must not
     /// start another transfer.
-    private boolean handOverTried;
+    private boolean transferTried;
 
     /// Earliest time at which this leader starts a transfer on its own, and the backoff after the
     /// next failure.
-    private long handOverAtNanos;
+    private long transferAtNanos;
 
-    private long handOverRetryNanos;
+    private long transferRetryNanos;
 
     private long confirmedHeartbeat;
     private long expiredSessions;
@@ -143,7 +148,7 @@ final class Proposer {
                 new SessionCloser(
                         options.ephemeralsPerTxn(),
                         this::propose,
-                        this::refuseConnect,
+                        this::rejectConnect,
                         state.peer::syncNumberOf);
         this.endedUpgradedSessions = new SessionExpiry(tickNanos);
         this.ownAnswers = ownAnswers;
@@ -159,7 +164,7 @@ final class Proposer {
         return adminWrites;
     }
 
-    void changeClaim(Input.ChangeClaim request) {
+    void changeTenant(Input.ChangeTenant request) {
         if (outlook == null) {
             adminWrites.notNow(request.adminRequestId(), "this member is not the leader");
         } else {
@@ -184,8 +189,8 @@ final class Proposer {
         stamps.clear();
         unconfirmed.clear();
         confirmedHeartbeat = 0;
-        handOverAtNanos = state.nowNanos;
-        handOverRetryNanos = FIRST_RETRY_NANOS;
+        transferAtNanos = state.nowNanos;
+        transferRetryNanos = FIRST_RETRY_NANOS;
         sessions.clear();
         endedUpgradedSessions.clear();
         sessionCloser.clear();
@@ -197,9 +202,9 @@ final class Proposer {
 
     /// Delays the next transfer that this leader starts on its own, since writes wait during each
     /// one.
-    void handOverFailed() {
-        handOverAtNanos = state.nowNanos + handOverRetryNanos;
-        handOverRetryNanos = Math.min(2 * handOverRetryNanos, MAX_RETRY_NANOS);
+    void transferFailed() {
+        transferAtNanos = state.nowNanos + transferRetryNanos;
+        transferRetryNanos = Math.min(2 * transferRetryNanos, MAX_RETRY_NANOS);
     }
 
     /// Stops the leader's work and drops the outlook.
@@ -227,7 +232,7 @@ final class Proposer {
         guard.decide(
                 message instanceof Message.Forward forward ? forward.request() : message,
                 () -> decide(from, incarnation, message),
-                () -> refuse(from, incarnation, message));
+                () -> reject(from, incarnation, message));
     }
 
     private void decide(int from, long incarnation, Message message) {
@@ -249,20 +254,20 @@ final class Proposer {
 
     /// Rejects a request that hit an internal error. The rejection of a write is proposed like any
     /// transaction, which keeps its place in the session's order.
-    private void refuse(int from, long incarnation, Message message) {
-        var refused = new Txn.Refused(Code.SYSTEM_ERROR);
+    private void reject(int from, long incarnation, Message message) {
+        var rejected = new Txn.Rejected(Code.SYSTEM_ERROR);
         switch (message) {
             case Message.Forward forward ->
                     propose(
                             new Origin(from, incarnation, forward.sequence()),
                             forward.session(),
-                            refused);
+                            rejected);
             case Message.ForwardConnect connect -> {
                 if (connect.isUpgrade()) {
                     var origin = new Origin(from, incarnation, connect.sequence());
-                    propose(origin, connect.session(), refused);
+                    propose(origin, connect.session(), rejected);
                 } else if (outlook != null) {
-                    answerAfterQuorumCheck(from, new Message.ConnectRefused(connect.sequence()));
+                    answerAfterQuorumCheck(from, new Message.ConnectRejected(connect.sequence()));
                 }
             }
             default -> {} // a sync has no content that could fail, and cannot be rejected
@@ -276,17 +281,17 @@ final class Proposer {
         }
         long session = forward.session();
         if (endedUpgradedSessions.has(session)) {
-            propose(origin, session, new Txn.Refused(Code.SESSION_EXPIRED));
+            propose(origin, session, new Txn.Rejected(Code.SESSION_EXPIRED));
             return;
         }
         if (Id.exceedLimits(forward.identities())) {
             // Members of the previous release do not check this themselves.
             state.warn("a write is rejected: its connection has too many identities");
-            propose(origin, session, new Txn.Refused(Code.MARSHALLING_ERROR));
+            propose(origin, session, new Txn.Rejected(Code.MARSHALLING_ERROR));
             return;
         }
         if (Request.MalformedWrite.INTERNAL_ERROR.equals(forward.request())) {
-            propose(origin, session, new Txn.Refused(Code.SYSTEM_ERROR));
+            propose(origin, session, new Txn.Rejected(Code.SYSTEM_ERROR));
             return;
         }
         if (forward.request() instanceof Request.CloseSession) {
@@ -298,20 +303,20 @@ final class Proposer {
             // The change would make this member ineligible to lead. It transfers leadership first,
             // and its successor makes the change.
             Txn change = txn;
-            if (!handOverTried && guard.record(() -> changes.beginHandOver(change))) {
+            if (!transferTried && guard.record(() -> changes.beginTransfer(change))) {
                 backlog.add(
                         origin.myid(),
                         () -> {
-                            handOverTried = true;
+                            transferTried = true;
                             request(origin.myid(), origin.incarnation(), forward);
-                            handOverTried = false;
+                            transferTried = false;
                         });
                 return;
             }
-            txn = new Txn.Refused(Code.NEW_CONFIG_NO_QUORUM);
+            txn = new Txn.Rejected(Code.NEW_CONFIG_NO_QUORUM);
         }
         if (state.peer.isOutOfSpace()) {
-            txn = FullDiskPolicy.refuseIfGrowing(txn, currentOutlook);
+            txn = FullDiskPolicy.rejectIfGrowing(txn, currentOutlook);
         }
         txn = state.treeLimit.rejectIfGrowing(txn, session, currentOutlook);
         List<Id> identities = forward.identities();
@@ -325,14 +330,14 @@ final class Proposer {
         if (known != null && known.isClosing()) {
             sessionCloser.resume(session);
         }
-        Code refusal =
+        Code rejection =
                 sessionCloser.isClosing(session)
                         ? null
-                        : TxnPreparer.closeRefusal(session, attach, currentOutlook);
-        if (refusal == null) {
+                        : TxnPreparer.closeRejection(session, attach, currentOutlook);
+        if (rejection == null) {
             sessionCloser.close(origin, session, currentOutlook);
         } else {
-            propose(origin, session, new Txn.Refused(refusal));
+            propose(origin, session, new Txn.Rejected(rejection));
         }
     }
 
@@ -340,7 +345,7 @@ final class Proposer {
         // The expanded ACLs of a small request can be larger than the heap.
         long aclBytes = SizeEstimates.ofAuthEntries(forward.request(), forward.identities());
         if (aclBytes > FrameLimits.ALWAYS_FITS_BYTES && aclBytes > 2L * state.peer.maxTxnBytes()) {
-            return refuseAsTooLarge(aclBytes);
+            return rejectAsTooLarge(aclBytes);
         }
         return forward.request() instanceof Request.Reconfig reconfig
                 ? preparation.prepareReconfig(
@@ -375,9 +380,9 @@ final class Proposer {
             // or its close may never commit.
             answerAfterQuorumCheck(
                     origin.myid(),
-                    new Message.ConnectRefused(origin.sequence()),
+                    new Message.ConnectRejected(origin.sequence()),
                     known == null
-                            ? new RefusedConnect(
+                            ? new RejectedConnect(
                                     origin, connect, state.peer.syncNumberOf(origin.myid()))
                             : null);
         } else if (known.isClosing()) {
@@ -394,14 +399,14 @@ final class Proposer {
     private void skipSessionIdsInUse(Origin origin) {
         while (outlook != null
                 && outlook.session(Session.id(origin.myid(), state.peer.nextZxid())) != null) {
-            if (propose(Origin.SELF, 0, new Txn.Refused(Code.NODE_EXISTS)) == 0) {
+            if (propose(Origin.SELF, 0, new Txn.Rejected(Code.NODE_EXISTS)) == 0) {
                 return;
             }
         }
     }
 
-    private void refuseConnect(Origin origin) {
-        answerAfterQuorumCheck(origin.myid(), new Message.ConnectRefused(origin.sequence()));
+    private void rejectConnect(Origin origin) {
+        answerAfterQuorumCheck(origin.myid(), new Message.ConnectRejected(origin.sequence()));
     }
 
     private void upgrade(Origin origin, Message.ForwardConnect connect) {
@@ -482,17 +487,17 @@ final class Proposer {
                 return payload;
             }
         }
-        return codec.encode(header, refuseAsTooLarge(bytes));
+        return codec.encode(header, rejectAsTooLarge(bytes));
     }
 
-    private Txn refuseAsTooLarge(long bytes) {
+    private Txn rejectAsTooLarge(long bytes) {
         state.warn(
                 String.format(
                         "a write is rejected: its transaction has %d bytes, and only"
                                 + " %d fit into a frame of every member; raise jute.maxbuffer"
                                 + " on all members for more",
                         bytes, state.peer.maxTxnBytes()));
-        return new Txn.Refused(Code.MARSHALLING_ERROR);
+        return new Txn.Rejected(Code.MARSHALLING_ERROR);
     }
 
     private void updateTimeouts(TxnResult result) {
@@ -606,11 +611,12 @@ final class Proposer {
         answerAfterQuorumCheck(to, answer, null);
     }
 
-    private void answerAfterQuorumCheck(int to, Message answer, @Nullable RefusedConnect refused) {
+    private void answerAfterQuorumCheck(
+            int to, Message answer, @Nullable RejectedConnect rejected) {
         long heartbeat = state.peer.requestQuorumCheck(state.effects::add);
         unconfirmed.addLast(
                 new UnconfirmedAnswer(
-                        to, state.peer.history().lastZxid(), heartbeat, answer, refused));
+                        to, state.peer.history().lastZxid(), heartbeat, answer, rejected));
         answerConfirmed();
     }
 
@@ -628,15 +634,15 @@ final class Proposer {
                 return;
             }
             unconfirmed.removeFirst();
-            RefusedConnect refused = next.refused();
-            if (refused != null && !isStillAsked(refused)) {
+            RejectedConnect rejected = next.rejected();
+            if (rejected != null && !isStillPending(rejected)) {
                 continue;
             }
-            if (refused != null && session(refused.request().session()) != null) {
+            if (rejected != null && session(rejected.request().session()) != null) {
                 // The client had a local session at another member, which has become global
                 // meanwhile: that member requested the upgrade before the client left.
-                Origin origin = refused.origin();
-                request(origin.myid(), origin.incarnation(), refused.request());
+                Origin origin = rejected.origin();
+                request(origin.myid(), origin.incarnation(), rejected.request());
             } else if (next.to() == state.myid()) {
                 ownAnswers.accept(next.answer());
             } else {
@@ -647,8 +653,8 @@ final class Proposer {
 
     /// Returns false if the sender has resynchronized since. It has then resubmitted the connect,
     /// which must not be executed twice.
-    private boolean isStillAsked(RefusedConnect refused) {
-        return state.peer.syncNumberOf(refused.origin().myid()) == refused.syncNumber();
+    private boolean isStillPending(RejectedConnect rejected) {
+        return state.peer.syncNumberOf(rejected.origin().myid()) == rejected.syncNumber();
     }
 
     // Time.
@@ -665,8 +671,8 @@ final class Proposer {
             return;
         }
         guard.decide("Configure", this::proposeConfiguration, () -> {});
-        if (state.nowNanos >= handOverAtNanos && state.peer.shouldHandOver()) {
-            state.peer.beginHandOver(0, state.peer.configuration().voters(), state.effects::add);
+        if (state.nowNanos >= transferAtNanos && state.peer.shouldTransfer()) {
+            state.peer.beginTransfer(0, state.peer.configuration().voters(), state.effects::add);
         }
         var _ = endedUpgradedSessions.expire(state.nowNanos, MAX_EXPIRED_PER_TICK);
         startTimeouts();

@@ -51,7 +51,7 @@ final class RequestBacklog {
     }
 
     private boolean isBlocked() {
-        return state.peer.isHandingOver()
+        return state.peer.isTransferring()
                 || inFlightBytes >= (proposing ? limits.outlookBytes() : limits.forwardedBytes());
     }
 

@@ -20,10 +20,10 @@ import java.util.function.Supplier;
 /// Owned by the peer thread, a part of [Member].
 final class RequestGuard {
     /// An error during [#record], which terminates the process.
-    static final class HalfRecorded extends IllegalStateException {
+    static final class PartialRecordException extends IllegalStateException {
         private static final long serialVersionUID = 1;
 
-        HalfRecorded(Throwable cause) {
+        PartialRecordException(Throwable cause) {
             super(
                     "an error interrupted the recording of a decision; log and outlook may differ",
                     cause);
@@ -39,26 +39,26 @@ final class RequestGuard {
     /// Runs the first step, and rejects the request if that fails.
     ///
     /// @param request the request, or a name for its kind. Only the kind is logged
-    /// @param refusal must not read the request, which may cause the same error again
-    void decide(Object request, Runnable decision, Runnable refusal) {
+    /// @param rejection must not read the request, which may cause the same error again
+    void decide(Object request, Runnable decision, Runnable rejection) {
         try {
             decision.run();
         } catch (RuntimeException | Error failure) {
             confine(request, failure);
             try {
-                refusal.run();
+                rejection.run();
             } catch (RuntimeException | Error another) {
                 confine(request, another); // the client gets no answer and times out
             }
         }
     }
 
-    /// Runs the second step. An error in it is rethrown as [HalfRecorded].
+    /// Runs the second step. An error in it is rethrown as [PartialRecordException].
     <T> T record(Supplier<T> step) {
         try {
             return step.get();
         } catch (RuntimeException | Error failure) {
-            throw new HalfRecorded(failure);
+            throw new PartialRecordException(failure);
         }
     }
 
@@ -68,7 +68,7 @@ final class RequestGuard {
         if (isBroken) {
             throw (VirtualMachineError) failure;
         }
-        if (failure instanceof HalfRecorded halfRecorded) {
+        if (failure instanceof PartialRecordException halfRecorded) {
             throw halfRecorded;
         }
         state.out.accept(new Output.RequestError(kind(request), failure));

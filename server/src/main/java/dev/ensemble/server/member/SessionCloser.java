@@ -77,7 +77,7 @@ final class SessionCloser {
 
     private final int maxPaths;
     private final ProposeFunction proposer;
-    private final Consumer<Origin> refuseConnect;
+    private final Consumer<Origin> rejectConnect;
     private final IntToLongFunction syncNumberOf;
     private final LinkedHashMap<Long, Closing> closing = new LinkedHashMap<>();
 
@@ -85,16 +85,16 @@ final class SessionCloser {
     private long proposedZxid;
 
     /// @param maxPaths how many ephemerals one transaction deletes
-    /// @param refuseConnect rejects a connect once everything proposed so far is committed
+    /// @param rejectConnect rejects a connect once everything proposed so far is committed
     /// @param syncNumberOf maps a myid to a number that changes whenever that member resynchronizes
     SessionCloser(
             int maxPaths,
             ProposeFunction proposer,
-            Consumer<Origin> refuseConnect,
+            Consumer<Origin> rejectConnect,
             IntToLongFunction syncNumberOf) {
         this.maxPaths = maxPaths;
         this.proposer = proposer;
-        this.refuseConnect = refuseConnect;
+        this.rejectConnect = rejectConnect;
         this.syncNumberOf = syncNumberOf;
     }
 
@@ -161,7 +161,7 @@ final class SessionCloser {
         if (zxid != 0) {
             proposedZxid = zxid;
             closing.remove(session);
-            state.waitingConnects.forEach(refuseConnect);
+            state.waitingConnects.forEach(rejectConnect);
         }
     }
 

@@ -4,8 +4,8 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.request.ClaimChange;
 import dev.ensemble.server.tree.request.CoordinationReserve;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Peer;
 
@@ -154,7 +154,7 @@ final class TreeLimit {
     }
 
     /// Returns why a change of a tenant's quota is rejected; null if it is not.
-    @Nullable String overcommitment(ClaimChange change, Tree outlook) {
+    @Nullable String overcommitment(TenantChange change, Tree outlook) {
         update();
         return allowsOvercommit ? null : change.overcommitment(outlook, limitWithoutClients());
     }
@@ -245,7 +245,7 @@ final class TreeLimit {
         Tree after = outlook.apply(outlook.zxid() + 1, header, txn).tree();
         return after.heapBytes() <= outlook.heapBytes() || reserve.admits(txn, outlook, after)
                 ? txn
-                : FullDiskPolicy.refuse(txn, TreeLimit::mayGrow);
+                : FullDiskPolicy.reject(txn, TreeLimit::mayGrow);
     }
 
     private static boolean mayGrow(Txn txn) {

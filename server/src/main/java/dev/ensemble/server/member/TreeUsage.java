@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// @param bytes estimated heap size of the committed tree
 /// @param capacityBytes size of the tree that this member can hold
 /// @param limitBytes the smallest voter capacity that this member knows of, minus the reserve for
-///     coordination and the room for clients
+///   coordination and the room for clients
 /// @param limitedBy myid of that voter
 /// @param clientBytes by how much connections and watches have lowered the limit
 /// @param quotaBytes heap size of the tenants if each uses up its quota

@@ -34,7 +34,7 @@ public record HeapLayout(long heapBytes) {
 
         /// Returns an equivalent of these clients in the best case: they all watch the same paths,
         /// and none uses TLS.
-        public Clients atBest() {
+        public Clients bestCase() {
             return new Clients(
                     watches * SHARED_WATCH_BYTES / TYPICAL_WATCH_BYTES,
                     plaintextConnections + tlsConnections,

@@ -26,7 +26,7 @@ public final class HeapPool {
 
     /// @param workingBytes what is always left for memory that drains
     /// @param minConnectionsBytes what connections may use however large the tree is, so that a
-    ///     client can still connect and delete znodes
+    ///   client can still connect and delete znodes
     public HeapPool(long sizeBytes, long workingBytes, long minConnectionsBytes) {
         this.sizeBytes = sizeBytes;
         this.workingBytes = workingBytes;

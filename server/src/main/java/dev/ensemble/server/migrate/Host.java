@@ -10,7 +10,7 @@ import dev.ensemble.server.node.MigrationState;
 import dev.ensemble.server.node.ZooKeeperDataGuard;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.zookeeper.files.StartBlocker;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
@@ -88,7 +88,7 @@ final class Host {
     }
 
     /// Prints a line of progress, unless it repeats the last one.
-    void say(String line) {
+    void printProgress(String line) {
         if (!line.equals(lastLine)) {
             lastLine = line;
             out.println("migrate: " + line);
@@ -154,7 +154,7 @@ final class Host {
         if (!Files.exists(logDirectory())) {
             return true;
         }
-        try (var _ = FolderDisk.lock(logDirectory())) {
+        try (var _ = FileSystemDisk.lock(logDirectory())) {
             return true;
         } catch (StoreException _) {
             return false;

@@ -37,7 +37,7 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
     ///
     /// @param ownOptions the `-D` settings of this JVM
     /// @param givenFlags flags to use instead of those of ZooKeeper's process; null to read them
-    ///     from the process
+    ///   from the process
     public static HostCheck run(
             Path file, Map<String, String> ownOptions, @Nullable String givenFlags)
             throws InvalidConfig, IOException, StartFailure {

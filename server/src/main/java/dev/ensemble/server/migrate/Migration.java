@@ -146,7 +146,7 @@ public final class Migration {
         }
         if (host.phase() == Phase.CUTTING) {
             reportCut();
-            host.say("finishing the interrupted cutover from ZooKeeper's files");
+            host.printProgress("finishing the interrupted cutover from ZooKeeper's files");
             Takeover.write(host, Takeover.read(host));
             host.enter(Phase.MEMBER);
             return serve(null);
@@ -154,7 +154,7 @@ public final class Migration {
         if (host.phase() == Phase.NONE || host.phase() == Phase.IMPORTED) {
             host.enter(Phase.MIRRORING, Zxid.NONE);
         }
-        host.say("mirroring ZooKeeper");
+        host.printProgress("mirroring ZooKeeper");
         return replaceInEnsemble(new EmbeddedMirror(config, sources()));
     }
 
@@ -174,17 +174,17 @@ public final class Migration {
 
     private void verifyStandalone() throws IOException, StartFailure {
         ZooKeeperImport read = Takeover.read(host);
-        host.say(DataCheck.requireCapacity(config, read.tree()));
+        host.printProgress(DataCheck.requireCapacity(config, read.tree()));
         host.enter(
                 Phase.VERIFIED, read.from().missingLog() == null ? read.tree().zxid() : Zxid.NONE);
-        host.say("verified " + read.tree().znodeCount() + " znodes");
+        host.printProgress("verified " + read.tree().znodeCount() + " znodes");
     }
 
     private void replaceStandalone() throws IOException, InterruptedException, StartFailure {
         if (host.phase() == Phase.NONE
                 || host.phase() == Phase.IMPORTED
                 || host.phase() == Phase.VERIFIED) {
-            host.say("verifying ZooKeeper's files");
+            host.printProgress("verifying ZooKeeper's files");
             verifyStandalone();
         }
         Endpoint port =
@@ -207,7 +207,7 @@ public final class Migration {
         });
         try (var _ = held.getFirst()) {
             host.blocker().block();
-            host.say("cutting over");
+            host.printProgress("cutting over");
             ZooKeeperImport read = Takeover.read(host);
             Takeover.write(host, read);
             host.enter(Phase.MEMBER, read.from().lastZxid());
@@ -251,13 +251,14 @@ public final class Migration {
                 checkServers(mirror.configuration());
             }
             if (problem == null && host.phase() == Phase.MIRRORING) {
-                host.say("verifying the data");
+                host.printProgress("verifying the data");
                 problem = check.attempt();
                 if (problem != null) {
-                    host.say("waiting: " + problem);
+                    host.printProgress("waiting: " + problem);
                 } else {
                     host.enter(Phase.VERIFIED, check.verifiedZxid());
-                    host.say("verified " + mirror.mirrored().tree().znodeCount() + " znodes");
+                    host.printProgress(
+                            "verified " + mirror.mirrored().tree().znodeCount() + " znodes");
                 }
                 inSyncNanos = System.nanoTime();
             }
@@ -308,7 +309,7 @@ public final class Migration {
             changedNanos = System.nanoTime(); // Polling the local tree disturbs no other host.
             List<Integer> others = missing.stream().filter(each -> each != config.myid()).toList();
             if (!others.isEmpty()) {
-                host.say(
+                host.printProgress(
                         "waiting for "
                                 + host.names(others)
                                 + ": run the same command there, with the same server.N lines");
@@ -321,7 +322,7 @@ public final class Migration {
         if (running.isEmpty() || hasCut(before)) {
             return true;
         }
-        host.say("all hosts are ready; waiting for " + host.names(running) + " to stop");
+        host.printProgress("all hosts are ready; waiting for " + host.names(running) + " to stop");
         return false;
     }
 
@@ -335,7 +336,7 @@ public final class Migration {
         boolean hasBegun =
                 deciders.values().stream().anyMatch(each -> each.is(HostReport.State.STOPPED));
         if (System.nanoTime() - inSyncNanos > QUIET_NANOS) {
-            host.say("waiting: " + problem);
+            host.printProgress("waiting: " + problem);
         }
         return hasBegun
                 && host.phase() != Phase.MIRRORING
@@ -417,7 +418,7 @@ public final class Migration {
                             files.currentEpoch(),
                             files.lastZxid()));
         }
-        host.say("ZooKeeper is stopped on this host");
+        host.printProgress("ZooKeeper is stopped on this host");
     }
 
     /// Returns true if this host is to cut over, or false once another one does.
@@ -434,7 +435,7 @@ public final class Migration {
             if (winner == config.myid() && deciders.equals(ask(rule.deciders()))) {
                 return true;
             }
-            host.say(
+            host.printProgress(
                     winner == 0
                             ? "waiting for 'ensemble migrate' to stop "
                                     + host.names(notIn(deciders, HostReport.State.STOPPED))
@@ -449,14 +450,15 @@ public final class Migration {
         ObserverLink.Proposed rest = mirror.readRest(host.zooKeeperFiles());
         ZooKeeperImport all = null;
         if (rest == null) {
-            host.say("the mirror is behind or has failed; reading all of ZooKeeper's files");
+            host.printProgress(
+                    "the mirror is behind or has failed; reading all of ZooKeeper's files");
             mirror.close();
             all = Takeover.read(host);
         }
         // Up to here --back can restart ZooKeeper, for example if the files are unreadable.
         host.enter(Phase.CUTTING);
         reportCut();
-        host.say("cutting over");
+        host.printProgress("cutting over");
         InheritedClientPorts clients = null;
         if (rest != null) {
             clients = mirror.cut(rest);
@@ -474,7 +476,7 @@ public final class Migration {
 
     private ServerNode join() throws IOException, StartFailure {
         announcing = null;
-        host.say("joining the new ensemble");
+        host.printProgress("joining the new ensemble");
         reports.close();
         host.deleteData();
         host.enter(Phase.MEMBER);
@@ -508,10 +510,10 @@ public final class Migration {
                                 .containsAll(rule.ensemble().members().keySet())) {
                     break;
                 }
-                host.say("running as a member; waiting until all hosts have joined");
+                host.printProgress("running as a member; waiting until all hosts have joined");
                 Thread.sleep(200);
             }
-            host.say(
+            host.printProgress(
                     "done. From now on start this member with: ensemble serve "
                             + config.file().path());
         } catch (IOException | InterruptedException _) {

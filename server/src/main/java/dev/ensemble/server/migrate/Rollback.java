@@ -47,7 +47,7 @@ public final class Rollback {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
     /// How long another host may be silent between stopping its member and opening its report port.
-    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(20);
 
     private final Host host;
     private final Config config;
@@ -78,7 +78,7 @@ public final class Rollback {
 
     void run(@Nullable String stop, @Nullable String start)
             throws IOException, InterruptedException, StartFailure {
-        RollbackCheck.Plan plan = check.run(HAND_OVER_TIMEOUT);
+        RollbackCheck.Plan plan = check.run(TRANSFER_TIMEOUT);
         try (var reports = new ReportPort(config)) {
             reports.limitTo(plan.hosts());
             if (stop != null && plan.awaitsOthers()) {
@@ -90,7 +90,7 @@ public final class Rollback {
             if (check.exports()) {
                 export(reports);
             } else if (host.phase() == Phase.NONE) {
-                host.say("there is no migration to undo on this host");
+                host.printProgress("there is no migration to undo on this host");
             } else {
                 if (host.phase() == Phase.STOPPED) {
                     abort(reports);
@@ -113,12 +113,12 @@ public final class Rollback {
             throws IOException, InterruptedException, StartFailure {
         try (var lock = new ReturnLock(config)) {
             // The member holds the lock briefly whenever another host queries it.
-            if (!Host.await(() -> lock.tryAcquire(reports.fingerprint()), HAND_OVER_TIMEOUT)) {
+            if (!Host.await(() -> lock.tryAcquire(reports.fingerprint()), TRANSFER_TIMEOUT)) {
                 throw Host.failure("'ensemble migrate --back' is already running on this host");
             }
             List<Integer> missing = reports.hostsNotReadyToReturn();
             while (!missing.isEmpty()) {
-                host.say(
+                host.printProgress(
                         "waiting for 'ensemble migrate --back' to pass its checks on "
                                 + host.names(missing)
                                 + ". This member keeps running, even after Ctrl-C. If you add or"
@@ -133,7 +133,7 @@ public final class Rollback {
     private void stopMember(@Nullable String stop)
             throws IOException, InterruptedException, StartFailure {
         if (stop != null && (host.phase() != Phase.NONE || check.exports())) {
-            host.say("stopping Ensemble: " + stop);
+            host.printProgress("stopping Ensemble: " + stop);
             int _ = host.run(stop); // May fail if the member is already stopped; the locks decide.
         }
         if (!Host.await(
@@ -151,7 +151,7 @@ public final class Rollback {
         try {
             var _ = host.zooKeeperFiles();
         } catch (IOException e) {
-            host.say(
+            host.printProgress(
                     FileProblem.describe(e)
                             + ". The copy of the data is kept in data.before-return");
             moveDataAside();
@@ -173,7 +173,7 @@ public final class Rollback {
             }
             confirmed = CutRule.mayAbort(now) ? confirmed + 1 : 0;
             if (confirmed == 0) {
-                host.say(
+                host.printProgress(
                         "waiting for --back, or a running ZooKeeper, on "
                                 + host.names(others)
                                 + ". If a host has cut over, finish the migration instead");
@@ -277,13 +277,13 @@ public final class Rollback {
             if (missing.isEmpty()) {
                 return seen.values();
             }
-            host.say("waiting for 'ensemble migrate --back' on " + host.names(missing));
+            host.printProgress("waiting for 'ensemble migrate --back' on " + host.names(missing));
             Thread.sleep(POLL_MILLIS);
         }
     }
 
     private void write(Tree tree, HostReport own, Collection<HostReport> all) throws IOException {
-        host.say("exporting " + tree.znodeCount() + " znodes");
+        host.printProgress("exporting " + tree.znodeCount() + " znodes");
         Path staging = config.dataDir().resolve("export.tmp");
         Host.delete(staging);
         ZooKeeperExport export =
@@ -303,13 +303,13 @@ public final class Rollback {
         }
         moveFiles(staging.resolve("version-2"), config.dataDir().resolve("version-2"));
         Host.delete(staging);
-        host.say(
+        host.printProgress(
                 export.sessions()
                         + " sessions continue; "
                         + export.endedSessions()
                         + " that began on Ensemble expire");
         if (export.ttlNodes() > 0) {
-            host.say(
+            host.printProgress(
                     "there are TTL nodes: ZooKeeper deletes them without"
                             + " -Dzookeeper.extendedTypesEnabled=true");
         }
@@ -358,11 +358,11 @@ public final class Rollback {
     private void startZooKeeper(@Nullable String start)
             throws IOException, InterruptedException, StartFailure {
         if (host.isZooKeeperRunning()) {
-            host.say("done. ZooKeeper is running");
+            host.printProgress("done. ZooKeeper is running");
         } else if (start == null) {
-            host.say("done. Start ZooKeeper on this host now");
+            host.printProgress("done. Start ZooKeeper on this host now");
         } else {
-            host.say("starting ZooKeeper: " + start);
+            host.printProgress("starting ZooKeeper: " + start);
             int code = host.run(start);
             if (code != 0) {
                 throw Host.failure(
@@ -370,7 +370,7 @@ public final class Rollback {
                                 + code
                                 + ". ZooKeeper's files are ready: start it manually");
             }
-            host.say("done");
+            host.printProgress("done");
         }
     }
 }

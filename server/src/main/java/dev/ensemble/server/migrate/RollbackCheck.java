@@ -238,7 +238,7 @@ record RollbackCheck(Host host) {
                                     + " stopped. Start that member and allow its peer and election"
                                     + " ports, or remove it from the ensemble first");
                 }
-                host.say("waiting for an answer from " + host.names(absent));
+                host.printProgress("waiting for an answer from " + host.names(absent));
                 Thread.sleep(Rollback.POLL_MILLIS);
             }
         }

@@ -31,7 +31,7 @@ final class Takeover {
     /// Replaces the mirror's data, or the result of an interrupted call.
     static void write(Host host, ZooKeeperImport read) throws IOException {
         Config config = host.config();
-        read.notes().forEach(host::say);
+        read.notes().forEach(host::printProgress);
         host.deleteData();
         String declared = config.membership().declared().id();
         String id =

@@ -16,14 +16,14 @@ record ZooKeeperStop(Host host, String command) {
     /// Leaves the host in the phase `STOPPING`.
     ///
     /// @param takePorts binds the server's ports, so that it cannot restart, and returns whether it
-    ///     got them all
+    ///   got them all
     /// @throws StartFailure if the server is still running or has restarted
     void run(Host.Condition takePorts) throws IOException, InterruptedException, StartFailure {
         boolean isRepeated = host.phase().compareTo(MigrationState.Phase.STOPPING) >= 0;
         host.enter(MigrationState.Phase.STOPPING);
         int code = 0;
         if (!isRepeated || host.isZooKeeperRunning()) {
-            host.say("stopping ZooKeeper: " + command);
+            host.printProgress("stopping ZooKeeper: " + command);
             code = host.run(command);
         }
         Path dataDir = host.config().dataDir();

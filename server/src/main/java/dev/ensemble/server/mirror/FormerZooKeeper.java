@@ -98,7 +98,7 @@ public final class FormerZooKeeper {
     private static void requireNoLaterWrites(
             Config config, MirrorSource leader, MirrorCredentials credentials)
             throws IOException, StartFailure {
-        long last = MirrorStore.lastMirrored(MirrorNode.logFolder(config));
+        long last = MirrorStore.lastMirrored(MirrorNode.logDirectory(config));
         var random = new SecureRandom();
         var written = new ArrayList<String>();
         try (var connection = credentials.load(SILENCE_MILLIS).connection(leader)) {

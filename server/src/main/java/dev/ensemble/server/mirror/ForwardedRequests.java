@@ -160,9 +160,9 @@ final class ForwardedRequests {
                             write.connection(), "the session has moved to another connection"));
             return;
         }
-        Code refusal = ObserverRequest.refusal(write.request(), to.isBefore35());
-        if (refusal != null) {
-            out.add(tree.rejected(write, refusal));
+        Code rejection = ObserverRequest.rejection(write.request(), to.isBefore35());
+        if (rejection != null) {
+            out.add(tree.rejected(write, rejection));
             return;
         }
         lastCxid = lastCxid == -1 ? Integer.MIN_VALUE : lastCxid + 1;
@@ -205,7 +205,7 @@ final class ForwardedRequests {
         tree.raiseTo(Zxid.of(leaderEpoch, 0), out);
         boolean isNewLeader = sessions.enterEpoch(leaderEpoch);
         leader = next;
-        repeatPending(isNewLeader, next, out);
+        resendPending(isNewLeader, next, out);
         out.add(new Output.LeasesNeeded(true));
         out.add(new Output.Serving(true));
         publish(out);
@@ -224,7 +224,7 @@ final class ForwardedRequests {
     /// A new leader has the whole history of its epoch, so a write that is missing from it never
     /// takes effect unless it is resent. The same leader may still execute what it received over
     /// the earlier link.
-    private void repeatPending(boolean isNewLeader, Leader to, List<Output> out) {
+    private void resendPending(boolean isNewLeader, Leader to, List<Output> out) {
         if (isNewLeader) {
             closeUsedElsewhere(out);
             attached.pending().forEach(each -> forward(each, to));

@@ -105,7 +105,7 @@ final class ForwardedSessions {
             ask(new Reconnect(connect), to);
         } else {
             connecting.remove(connect.connection());
-            out.add(new Output.ConnectRefused(connect.connection()));
+            out.add(new Output.ConnectRejected(connect.connection()));
         }
     }
 
@@ -176,7 +176,7 @@ final class ForwardedSessions {
     /// @param exists whether the session exists
     private Output reconnected(Input.Connect input, boolean exists) {
         if (!exists) {
-            return new Output.ConnectRefused(input.connection());
+            return new Output.ConnectRejected(input.connection());
         }
         attached.attach(input.connection(), input.session(), input.timeoutMillis());
         return new Output.LocalSessionAttached(

@@ -166,7 +166,7 @@ final class MirrorAdmin implements AutoCloseable {
     }
 
     /// @param waitSeconds how long to wait for ZooKeeper to lose its quorum; 0 if its servers keep
-    ///     running without clients
+    ///   running without clients
     private HttpServer.Response cut(MirrorCut.Options options, int waitSeconds) {
         String note = null;
         ObserverLink.Proposed proposed = null;
@@ -182,14 +182,14 @@ final class MirrorAdmin implements AutoCloseable {
             }
         } catch (MirrorCut.StillRunningException e) {
             cutting.set(false);
-            return refused(425, "" + e.getMessage());
+            return rejected(425, "" + e.getMessage());
         } catch (MirrorCut.NotReadyException e) {
             cutting.set(false);
-            return refused(409, "" + e.getMessage());
+            return rejected(409, "" + e.getMessage());
         } catch (InterruptedException | RuntimeException e) {
             cutting.set(false);
             LOG.atError().setCause(e).log("the cutover failed; nothing was changed");
-            return refused(500, "internal error; nothing was changed");
+            return rejected(500, "internal error; nothing was changed");
         }
         try {
             MirrorData.Ended ended = mirror.cut(proposed);
@@ -203,7 +203,7 @@ final class MirrorAdmin implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             LOG.atError().setCause(e).log("the cutover was interrupted; a restart continues it");
             mirror.ended().complete(ExitCode.UNEXPECTED_ERROR);
-            return refused(
+            return rejected(
                     500,
                     "the cutover was interrupted: "
                             + e.getMessage()
@@ -234,7 +234,7 @@ final class MirrorAdmin implements AutoCloseable {
                 });
     }
 
-    private static HttpServer.Response refused(int status, String reason) {
+    private static HttpServer.Response rejected(int status, String reason) {
         return new QueryFailure(status, reason).toResponse();
     }
 

@@ -75,7 +75,7 @@ final class MirrorCut {
     /// The user's options.
     ///
     /// @param clientPort current client port of the ZooKeeper servers; 0 for the port of each
-    ///     source
+    ///   source
     /// @param ignoresDigest whether to cut over although the digests differ
     /// @param isWanted false once the user has disconnected, which cancels the cutover
     record Options(int clientPort, boolean ignoresDigest, BooleanSupplier isWanted) {
@@ -234,7 +234,7 @@ final class MirrorCut {
     ///
     /// @param last what earlier calls have established
     /// @throws StillRunningException if the user has to stop another server, or the servers are
-    ///     still running at the timeout
+    ///   still running at the timeout
     ObserverLink.Proposed takeWhenStopped(LastQuorum last, long timeoutNanos)
             throws NotReadyException, InterruptedException {
         MirrorSource leader = checkReady();

@@ -57,7 +57,7 @@ final class MirrorFollower implements ObserverLink.Listener {
     /// @param copied number of znodes of a snapshot that have arrived
     /// @param proposed last transaction that the leader had proposed at its last heartbeat
     /// @param reason why there is no leader, or why the last connection was closed; null if the
-    ///     mirror is in sync
+    ///   mirror is in sync
     record Progress(
             Phase phase,
             @Nullable MirrorSource leader,
@@ -229,7 +229,7 @@ final class MirrorFollower implements ObserverLink.Listener {
             follow(source);
             return "ended";
         } catch (LostHistoryException e) {
-            if (e.isEarlierLeader() && !isEarlierLeaderInOffice()) {
+            if (e.isEarlierLeader() && !isEarlierLeaderStillLeading()) {
                 return String.valueOf(e.getMessage());
             }
             return stop(source, e);
@@ -263,7 +263,7 @@ final class MirrorFollower implements ObserverLink.Listener {
 
     /// Returns whether an earlier leader has kept leading for so long that it cannot have been
     /// replaced.
-    private boolean isEarlierLeaderInOffice() {
+    private boolean isEarlierLeaderStillLeading() {
         long now = servers.nanoTime();
         if (earlierLeaderNanos == null) {
             earlierLeaderNanos = now;

@@ -56,7 +56,7 @@ public final class MirrorNode implements AutoCloseable {
                 new MirrorData(
                         MirrorStore.open(
                                 config.dataDir().resolve("data"),
-                                logFolder(config),
+                                logDirectory(config),
                                 key,
                                 StoreOptions.DEFAULT.withTrustEmptyLog(
                                         config.storage().trustEmptyLog())),
@@ -106,10 +106,10 @@ public final class MirrorNode implements AutoCloseable {
 
     /// Returns whether the mirror has already become a member.
     public static boolean isFinished(Config config) throws IOException {
-        return MirrorStore.isFinished(logFolder(config));
+        return MirrorStore.isFinished(logDirectory(config));
     }
 
-    static Path logFolder(Config config) {
+    static Path logDirectory(Config config) {
         return config.dataLogDir().resolve("data");
     }
 
@@ -154,7 +154,7 @@ public final class MirrorNode implements AutoCloseable {
             throw new StartFailure(
                     ExitCode.DATA_DIR_INACCESSIBLE,
                     "the mirror in "
-                            + logFolder(config)
+                            + logDirectory(config)
                             + " cannot be used: "
                             + FileProblem.describe(e),
                     e);

@@ -72,7 +72,7 @@ final class PublishedTree {
         return new AppliedTxn(
                 tree.zxid(),
                 new TxnHeader(session, myid, 0, 0, 0),
-                new Txn.Refused(code),
+                new Txn.Rejected(code),
                 tree,
                 events,
                 new TxnResult.Failed(code));

@@ -81,14 +81,14 @@ final class StoppedQuorum {
     /// Waits until the running servers meet a condition.
     ///
     /// @param clientPorts the servers' client ports. A connection to each of them shows at once
-    ///     when a server exits
+    ///   when a server exits
     /// @return false on timeout
     boolean await(
             Predicate<List<Endpoint>> condition, List<Endpoint> clientPorts, long timeoutNanos)
             throws InterruptedException {
         long start = servers.nanoTime();
         long quickUntil = start;
-        try (ZooKeeperServers.EndWatch ends = servers.watch(clientPorts)) {
+        try (ZooKeeperServers.ExitWatch ends = servers.watch(clientPorts)) {
             while (!condition.test(running())) {
                 long now = servers.nanoTime();
                 if (now - start > timeoutNanos) {

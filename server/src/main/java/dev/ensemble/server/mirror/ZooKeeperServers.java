@@ -30,7 +30,7 @@ interface ZooKeeperServers {
     }
 
     /// Detects when a server exits.
-    interface EndWatch extends AutoCloseable {
+    interface ExitWatch extends AutoCloseable {
         /// Waits until one of the servers exits.
         ///
         /// @return false on timeout
@@ -67,7 +67,7 @@ interface ZooKeeperServers {
     boolean isSameHost(String one, String other);
 
     /// Watches servers through their client ports.
-    EndWatch watch(List<Endpoint> clientPorts);
+    ExitWatch watch(List<Endpoint> clientPorts);
 
     /// Returns monotonic time.
     long nanoTime();

@@ -135,7 +135,7 @@ final class ZooKeeperSockets implements ZooKeeperServers {
 
     /// Keeps a connection to each server. When it closes, that shows at once that the server has
     /// exited.
-    private static final class SocketWatch implements EndWatch {
+    private static final class SocketWatch implements ExitWatch {
         private final Semaphore ended = new Semaphore(0);
         private final List<Thread> watching;
 
@@ -179,7 +179,7 @@ final class ZooKeeperSockets implements ZooKeeperServers {
     }
 
     @Override
-    public EndWatch watch(List<Endpoint> clientPorts) {
+    public ExitWatch watch(List<Endpoint> clientPorts) {
         return new SocketWatch(clientPorts);
     }
 

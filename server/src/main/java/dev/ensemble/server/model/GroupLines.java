@@ -17,7 +17,7 @@ public final class GroupLines {
     /// Parses one line.
     ///
     /// @throws IllegalArgumentException if the line is invalid; the message gives the expected
-    ///     format
+    ///   format
     public void add(String key, String value) {
         String line = key + "=" + value;
         String id = key.substring(key.indexOf('.') + 1);
@@ -45,7 +45,7 @@ public final class GroupLines {
     /// Returns groups and weights of all lines read, checked against the members.
     ///
     /// @throws IllegalArgumentException if they do not match the members; the message explains what
-    ///     is expected
+    ///   is expected
     public QuorumGroups toGroups(Collection<QuorumConfig.Server> members) {
         if (groups.isEmpty() && weights.isEmpty()) {
             return QuorumGroups.NONE;

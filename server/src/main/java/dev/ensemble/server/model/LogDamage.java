@@ -8,7 +8,7 @@ package dev.ensemble.server.model;
 /// @param epoch the member's current epoch when the damage was found
 /// @param provenZxid the log is known to have reached this zxid
 /// @param isOpenEnded whether the log may have reached further in that epoch. An interrupted write
-///     at its end is indistinguishable from a corrupt block that held acknowledged writes
+///   at its end is indistinguishable from a corrupt block that held acknowledged writes
 public record LogDamage(long epoch, long provenZxid, boolean isOpenEnded) {
     /// Returns the damage of a log that is certainly incomplete, by an unknown amount.
     public static LogDamage unknown(long epoch) {

@@ -37,7 +37,7 @@ public final class MemberLine {
     ///
     /// @param line `server.N=...`
     /// @throws IllegalArgumentException if the line is invalid; the message gives the expected
-    ///     format
+    ///   format
     public static QuorumConfig.Server parse(String line) {
         int equals = line.indexOf('=');
         String key = equals < 0 ? line : line.substring(0, equals).strip();
@@ -52,7 +52,7 @@ public final class MemberLine {
     ///
     /// @param id text between `server.` and `=`
     /// @throws IllegalArgumentException if the line is invalid; the message gives the expected
-    ///     format
+    ///   format
     public static QuorumConfig.Server parse(String id, String value) {
         String key = "server." + id;
         int myid;

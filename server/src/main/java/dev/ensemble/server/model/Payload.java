@@ -58,7 +58,7 @@ public final class Payload {
     /// never decode it.
     ///
     /// @param bytes valid for `codec`; otherwise the first use throws the exception of
-    ///     [Codec#decode]
+    ///   [Codec#decode]
     public static Payload undecoded(byte[] bytes, Codec codec) {
         return new Payload(bytes, codec, null);
     }

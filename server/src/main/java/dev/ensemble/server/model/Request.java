@@ -41,7 +41,7 @@ public sealed interface Request {
     /// A create of any kind.
     ///
     /// @param acl null if sent as null. An id or scheme that was sent as null is an empty string,
-    ///     which no scheme accepts
+    ///   which no scheme accepts
     /// @param flags as sent, possibly invalid
     /// @param ttl in ms; 0 unless the opcode carries one
     record Create(

@@ -5,9 +5,9 @@ package dev.ensemble.server.model;
 /// @param timeoutMillis as negotiated when the client last connected
 /// @param password 16 bytes; must never be changed
 /// @param ownerMyid myid of the member that the client is connected to; 0 while the session is
-///     being closed
+///   being closed
 /// @param attachZxid zxid of the transaction that attached the session to its current connection.
-///     Requests that carry another value come from an older connection and are rejected
+///   Requests that carry another value come from an older connection and are rejected
 public record Session(long id, int timeoutMillis, byte[] password, int ownerMyid, long attachZxid) {
     public static final int PASSWORD_BYTES = 16;
 

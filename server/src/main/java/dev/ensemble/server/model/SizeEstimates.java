@@ -47,8 +47,8 @@ public final class SizeEstimates {
                             parts.stream().mapToLong(SizeEstimates::of).sum();
                     case Txn.CloseSession(List<String> ephemerals) ->
                             ephemerals.stream().mapToLong(path -> PART_BYTES + of(path)).sum();
-                    case Txn.Refused _,
-                            Txn.RefusedMulti _,
+                    case Txn.Rejected _,
+                            Txn.RejectedMulti _,
                             Txn.CreateSession _,
                             Txn.AttachSession _,
                             Txn.Configure _ ->

@@ -40,13 +40,13 @@ public sealed interface Txn {
 
     /// A rejected request. It changes nothing, and keeps the rejection's place in the session's
     /// order.
-    record Refused(Code code) implements Txn {}
+    record Rejected(Code code) implements Txn {}
 
     /// A rejected multi.
     ///
     /// @param codes one for each operation: OK before the one that failed, then its code, then
-    ///     RUNTIMEINCONSISTENCY
-    record RefusedMulti(List<Code> codes) implements Txn {}
+    ///   RUNTIMEINCONSISTENCY
+    record RejectedMulti(List<Code> codes) implements Txn {}
 
     /// Creates a session. If the header names a local session, that session becomes global and
     /// keeps its id. Otherwise the id is made from origin and zxid, see [Session#id(int, long)].

@@ -17,7 +17,7 @@ public sealed interface TxnResult {
 
     record Failed(Code code) implements TxnResult {}
 
-    /// Result of a rejected multi, see [Txn.RefusedMulti].
+    /// Result of a rejected multi, see [Txn.RejectedMulti].
     record FailedMulti(List<Code> codes) implements TxnResult {}
 
     /// Result of creating a session, or of moving it to another connection.

@@ -123,7 +123,7 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
 
     private void logChange(
             List<String> keys, ConfigParser.Reloaded changed, ReloadStatus previous) {
-        if (!keys.isEmpty() || previous.refusalReason() != null) {
+        if (!keys.isEmpty() || previous.rejectionReason() != null) {
             LOG.atInfo()
                     .addKeyValue("changed", keys.stream().map(this::line).toList())
                     .addKeyValue("configHash", changed.inForce().hash())

@@ -72,7 +72,8 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
             end();
             return;
         }
-        if (answer != null && answer.join() instanceof AdminAnswer.Refused(String reason, long _)) {
+        if (answer != null
+                && answer.join() instanceof AdminAnswer.Rejected(String reason, long _)) {
             logOnce(reason);
         }
         answer = null;

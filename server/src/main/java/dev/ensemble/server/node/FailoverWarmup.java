@@ -149,7 +149,7 @@ final class FailoverWarmup implements Runnable {
                 writeAll();
                 reconnect(leader);
             } else {
-                leader.inputs.add(new Input.HandOver(change, 0, -1));
+                leader.inputs.add(new Input.TransferLeadership(change, 0, -1));
                 writeAll();
                 runUntil(() -> !leads(leader));
             }

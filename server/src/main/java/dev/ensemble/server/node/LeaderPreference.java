@@ -22,7 +22,7 @@ final class LeaderPreference {
     ///
     /// @param leader 0 for none
     /// @param inSync in-sync voters that could have as many followers as the leader; empty unless
-    ///     this member leads and may transfer leadership
+    ///   this member leads and may transfer leadership
     /// @param preferred members, this one included, that are preferred and fit to lead
     record View(int leader, long epoch, Set<Integer> inSync, Set<Integer> preferred) {}
 

@@ -62,7 +62,7 @@ public record MemberFactory(
                         recovered.identity(),
                         recovered.acceptedEpoch(),
                         recovered.currentEpoch(),
-                        recovered.stateZxid(),
+                        recovered.checkpointZxid(),
                         recovered.stateEnsemble(),
                         log,
                         recovered.committedZxid(),
@@ -83,7 +83,7 @@ public record MemberFactory(
                         disk,
                         recovered.tree(),
                         new RecentLog(
-                                recovered.stateZxid(),
+                                recovered.checkpointZxid(),
                                 limits().recentLogEntries(),
                                 limits().recentLogBytes()),
                         preparation,

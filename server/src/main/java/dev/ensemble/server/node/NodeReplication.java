@@ -3,11 +3,11 @@ package dev.ensemble.server.node;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.loop.Checkpointer;
 import dev.ensemble.server.loop.Inbox;
 import dev.ensemble.server.loop.LearnerLogReads;
 import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.loop.SnapshotDownloads;
-import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.model.QuorumConfig;
@@ -24,7 +24,7 @@ record NodeReplication(
         ClientAuthentication authentication,
         TxnCodec codec,
         Inbox<Input> inbox,
-        StateFlusher stateFlusher,
+        Checkpointer checkpointer,
         SnapshotDownloads downloads,
         LearnerLogReads learnerLogReads,
         QuorumConfig committed,
@@ -44,8 +44,8 @@ record NodeReplication(
         AuthSchemes schemes = authentication.schemes();
         var codec = new TxnCodec();
         var inbox = PeerLoop.newInbox();
-        var stateFlusher =
-                new StateFlusher(
+        var checkpointer =
+                new Checkpointer(
                         store,
                         FLUSH_BYTES,
                         FLUSH_SECONDS,
@@ -64,7 +64,7 @@ record NodeReplication(
                         storage.factory().hello(storage.recoveryId()),
                         store.learnerNeeds(),
                         downloads,
-                        stateFlusher,
+                        checkpointer,
                         learnerLogReads,
                         context.machine().wallMillis(),
                         config.timing().heartbeats(),
@@ -74,7 +74,7 @@ record NodeReplication(
                 authentication,
                 codec,
                 inbox,
-                stateFlusher,
+                checkpointer,
                 downloads,
                 learnerLogReads,
                 member.peer().configuration(),

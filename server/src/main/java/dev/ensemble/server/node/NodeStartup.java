@@ -102,7 +102,7 @@ final class NodeStartup {
         PeerLoop loop = replication.loop();
 
         LogWriter log = store.startLog(loop);
-        context.closeAtStop(() -> replication.stateFlusher().storeAtStop(loop.lastTree()));
+        context.closeAtStop(() -> replication.checkpointer().storeAtStop(loop.lastTree()));
         NodeNetwork network =
                 NodeNetwork.open(
                         context,
@@ -117,7 +117,7 @@ final class NodeStartup {
         var scrubber =
                 new Scrubber(
                         store,
-                        replication.stateFlusher(),
+                        replication.checkpointer(),
                         watchdog,
                         config.storage().scrubIntervalMillis(),
                         new SplittableRandom(),
@@ -208,7 +208,7 @@ final class NodeStartup {
                     starts,
                     replication.loop()::isIdle,
                     replication.inbox(),
-                    replication.stateFlusher(),
+                    replication.checkpointer(),
                     config.storage().lowWaterBytes());
         } catch (IOException e) {
             throw NodeStorage.inaccessible("the free space of the disk cannot be read: ", e);
@@ -304,7 +304,7 @@ final class NodeStartup {
                         storage.store(),
                         network.links(),
                         network.clients(),
-                        replication.stateFlusher(),
+                        replication.checkpointer(),
                         replication.loop(),
                         watchdog,
                         scrubber,

@@ -27,7 +27,7 @@ record NodeStorage(
         Store store,
         RecoveredData recovered,
         MemberFactory factory,
-        StatusSource.StartupFigures figures,
+        StatusSource.StartupStats figures,
         long openedNanos) {
     private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
 
@@ -45,7 +45,7 @@ record NodeStorage(
                 new MemberFactory(config, context.memory(), context.recovery() != null, recovered);
         factory.checkEnsemble();
         long now = System.nanoTime();
-        var figures = StatusSource.StartupFigures.of(now - openingNanos, recovered);
+        var figures = StatusSource.StartupStats.of(now - openingNanos, recovered);
         return new NodeStorage(store, recovered, factory, figures, now);
     }
 
@@ -55,7 +55,7 @@ record NodeStorage(
         Path log = context.logDirectory();
         InheritedClientPorts mirror = context.earlierClients();
         try {
-            String foreign = ZooKeeperDataGuard.refusal(config);
+            String foreign = ZooKeeperDataGuard.rejection(config);
             if (foreign != null) {
                 throw new StartFailure(ExitCode.DATA_DIR_INACCESSIBLE, foreign);
             }

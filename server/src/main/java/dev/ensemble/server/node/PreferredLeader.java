@@ -65,7 +65,7 @@ final class PreferredLeader implements FileWatcher.WatchedFile {
             var _ =
                     ChangeHandler.submit(
                                     loop::submitChange,
-                                    id -> new Input.HandOver(id, successor, version))
+                                    id -> new Input.TransferLeadership(id, successor, version))
                             .thenAccept(answer -> LOG.info("result of the hand-over: {}", answer));
         }
     }

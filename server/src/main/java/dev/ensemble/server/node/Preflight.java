@@ -19,7 +19,7 @@ public final class Preflight {
         var _ = TlsKeys.load(config, null);
         var _ = ClientAuthentication.of(config.auth());
         try {
-            String foreign = ZooKeeperDataGuard.refusal(config);
+            String foreign = ZooKeeperDataGuard.rejection(config);
             if (foreign != null) {
                 throw new StartFailure(ExitCode.DATA_DIR_INACCESSIBLE, foreign);
             }

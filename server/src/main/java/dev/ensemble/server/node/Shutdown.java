@@ -29,7 +29,7 @@ final class Shutdown {
 
     /// Timeout for a leadership transfer. One takes milliseconds between nearby members, and
     /// seconds over a long-distance link with a backlog.
-    private static final int HAND_OVER_MILLIS = 5000;
+    private static final int TRANSFER_MILLIS = 5000;
 
     private static final int STOP_MILLIS = 800;
 
@@ -62,13 +62,13 @@ final class Shutdown {
             LOG.info("draining");
             statusSource.beginDrain();
             long servingMillis = servingMillis();
-            CompletionStage<?> handedOver = handOver();
+            CompletionStage<?> transferred = transferLeadership();
             drained =
                     CompletableFuture.runAsync(
                                     () -> {},
                                     CompletableFuture.delayedExecutor(
                                             servingMillis, TimeUnit.MILLISECONDS))
-                            .thenCombine(handedOver, (_, answer) -> answer)
+                            .thenCombine(transferred, (_, answer) -> answer)
                             .thenCompose(_ -> endClients(DRAIN_CLOSING_MILLIS));
         }
         return drained;
@@ -85,7 +85,9 @@ final class Shutdown {
     void stopService() {
         statusSource.beginDrain();
         try {
-            handOver().toCompletableFuture().get(2L * HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
+            transferLeadership()
+                    .toCompletableFuture()
+                    .get(2L * TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
             endClients(STOP_MILLIS).get(2L * STOP_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.atWarn()
@@ -99,7 +101,7 @@ final class Shutdown {
 
     /// Transfers leadership, which is transparent to clients. If no voter can take over, the others
     /// elect a leader after this member has stopped.
-    private synchronized CompletionStage<?> handOver() {
+    private synchronized CompletionStage<?> transferLeadership() {
         PeerLoop running = loop;
         if (running != null) {
             running.beginDrain();
@@ -108,10 +110,10 @@ final class Shutdown {
         if (running == null || status == null || !status.isLeader()) {
             return CompletableFuture.completedStage(null);
         }
-        return running.submitChange(requestId -> new Input.HandOver(requestId, 0, -1))
+        return running.submitChange(requestId -> new Input.TransferLeadership(requestId, 0, -1))
                 .thenAccept(answer -> LOG.info("result of the leadership transfer: {}", answer))
                 .toCompletableFuture()
-                .completeOnTimeout(null, HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
+                .completeOnTimeout(null, TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private synchronized CompletableFuture<?> endClients(int millis) {

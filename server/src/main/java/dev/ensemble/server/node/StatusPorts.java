@@ -43,20 +43,20 @@ final class StatusPorts {
     private final List<String> warnings = new ArrayList<>();
 
     /// @param closeables receives what must be closed at shutdown, the newest first
-    /// @param dataFolder directory of the checkpoint
-    /// @param logFolder directory of everything else
+    /// @param dataDirectory directory of the checkpoint
+    /// @param logDirectory directory of everything else
     StatusPorts(
             StatusSource statusSource,
             Deque<AutoCloseable> closeables,
-            Path dataFolder,
-            Path logFolder) {
+            Path dataDirectory,
+            Path logDirectory) {
         this.statusSource = statusSource;
         this.closeables = closeables;
         Config.Metrics wanted = statusSource.config().metrics();
         this.metrics = new Metrics(statusSource, wanted != null && wanted.exportJvm());
         closeables.push(metrics);
         closeables.push(queryRoutes);
-        this.zooKeeperStatus = new CompatStatus(statusSource, metrics, dataFolder, logFolder);
+        this.zooKeeperStatus = new CompatStatus(statusSource, metrics, dataDirectory, logDirectory);
     }
 
     CompatStatus zooKeeperStatus() {

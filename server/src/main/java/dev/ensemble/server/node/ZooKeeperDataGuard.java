@@ -3,7 +3,7 @@ package dev.ensemble.server.node;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.zookeeper.files.DamagedFileException;
+import dev.ensemble.server.zookeeper.files.CorruptFileException;
 import dev.ensemble.server.zookeeper.files.StartBlocker;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
@@ -51,13 +51,13 @@ public final class ZooKeeperDataGuard {
     }
 
     /// Returns why the member must not start, or null if it may.
-    static @Nullable String refusal(Config config) throws IOException {
+    static @Nullable String rejection(Config config) throws IOException {
         MigrationState state = MigrationState.read(config);
         return switch (state.phase()) {
-            case NONE -> refusalWithoutImport(config);
+            case NONE -> rejectionWithoutImport(config);
             case IMPORTED, MEMBER -> {
-                String refusal = refusalWithoutData(config, state.phase());
-                yield refusal == null ? divergence(config) : refusal;
+                String rejection = rejectionWithoutData(config, state.phase());
+                yield rejection == null ? divergence(config) : rejection;
             }
             case MIRRORING, VERIFIED, STOPPING, STOPPED, CUTTING, JOINING ->
                     "a migration is in progress ("
@@ -85,7 +85,7 @@ public final class ZooKeeperDataGuard {
             last = ZooKeeperDataDir.open(config.dataDir(), config.dataLogDir()).lastZxid();
         } catch (FileNotFoundException _) {
             return null; // The logs have been moved away.
-        } catch (DamagedFileException e) {
+        } catch (CorruptFileException e) {
             if (blocker.isBlocked()) {
                 return null; // These files are no longer needed.
             }
@@ -109,16 +109,16 @@ public final class ZooKeeperDataGuard {
     }
 
     /// A migrated member without data may start only if it cannot form a new, empty ensemble.
-    private static @Nullable String refusalWithoutData(Config config, MigrationState.Phase phase)
+    private static @Nullable String rejectionWithoutData(Config config, MigrationState.Phase phase)
             throws IOException {
         Config.Membership membership = config.membership();
         boolean onlyJoins =
                 !membership.standalone()
                         && (phase == MigrationState.Phase.MEMBER
                                 || membership.bootstrap() == Config.Bootstrap.BOOTSTRAPPED);
-        String refusal = onlyJoins ? null : refusalWithoutImport(config);
-        return refusal == null || !blocker(config).isBlocked()
-                ? refusal
+        String rejection = onlyJoins ? null : rejectionWithoutImport(config);
+        return rejection == null || !blocker(config).isBlocked()
+                ? rejection
                 : "this host was migrated from ZooKeeper, but the member's data in %s is missing. Mount its volume, restore a backup, or copy the data from other members with: ensemble import zookeeper --join --config FILE. Importing ZooKeeper's old files again loses every write since the migration"
                         .formatted(paths(config, "data"));
     }
@@ -131,21 +131,21 @@ public final class ZooKeeperDataGuard {
                 .collect(Collectors.joining(" and "));
     }
 
-    private static @Nullable String refusalWithoutImport(Config config) throws IOException {
-        List<Path> folders = List.of(config.dataDir(), config.dataLogDir());
-        for (Path folder : folders) {
-            if (hasOwn(folder.resolve("data"))) {
+    private static @Nullable String rejectionWithoutImport(Config config) throws IOException {
+        List<Path> directories = List.of(config.dataDir(), config.dataLogDir());
+        for (Path directory : directories) {
+            if (hasOwn(directory.resolve("data"))) {
                 return null;
             }
         }
-        for (Path folder : folders) {
-            Path found = file(folder.resolve("version-2"));
+        for (Path directory : directories) {
+            Path found = file(directory.resolve("version-2"));
             if (found != null) {
                 return "%s=%s holds data of a ZooKeeper server (%s), which this server does not read, and none of its own: it would start empty. To keep that data, stop ZooKeeper and import it first: ensemble import zookeeper %s --config FILE (docs/migrate.md). To copy it from members that have imported it, give --join in place of the directory. To start empty, without any of those znodes, use another directory or move %s away"
                         .formatted(
-                                folder.equals(config.dataDir()) ? "dataDir" : "dataLogDir",
-                                folder,
-                                folder.relativize(found),
+                                directory.equals(config.dataDir()) ? "dataDir" : "dataLogDir",
+                                directory,
+                                directory.relativize(found),
                                 dataDirs(config),
                                 paths(config, "version-2"));
             }
@@ -171,11 +171,11 @@ public final class ZooKeeperDataGuard {
         }
     }
 
-    private static @Nullable Path file(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+    private static @Nullable Path file(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
             return null;
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(each -> FILE.matcher("" + each.getFileName()).matches())
                     .filter(each -> !StartBlocker.isOwn(each))
                     .sorted()

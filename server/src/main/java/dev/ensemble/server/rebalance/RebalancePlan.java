@@ -72,7 +72,7 @@ final class RebalancePlan {
     private int futileRounds;
 
     /// @param batch the maximum number of sessions disconnected at a time; null for 1 % of all
-    ///     sessions, including at most one that has never been resumed
+    ///   sessions, including at most one that has never been resumed
     RebalancePlan(@Nullable Integer batch) {
         this.batch = batch;
     }
@@ -149,8 +149,8 @@ final class RebalancePlan {
         sources.keySet().retainAll(limits.keySet());
         var quotas = new TreeMap<Integer, Quota>();
         limits.forEach((myid, limit) -> {
-            int byDefault = myid == fullest(sources) ? 1 : 0;
-            quotas.put(myid, new Quota(limit, batch != null ? limit : byDefault));
+            int defaultValue = myid == fullest(sources) ? 1 : 0;
+            quotas.put(myid, new Quota(limit, batch != null ? limit : defaultValue));
         });
         return quotas;
     }

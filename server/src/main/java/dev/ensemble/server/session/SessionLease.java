@@ -22,7 +22,7 @@ public final class SessionLease {
     private final long timeoutNanos;
 
     /// @param startNanos when this member asked the leader for the session; the leader started the
-    ///     timeout after that
+    ///   timeout after that
     public SessionLease(int timeoutMillis, long startNanos) {
         this.timeoutNanos = timeoutMillis * NANOS_PER_MILLI;
         this.reports = new ConfirmedMark(startNanos, 3);
@@ -62,7 +62,7 @@ public final class SessionLease {
     ///
     /// A long silence of the client does not indicate a lost leader: its next report has a sixth of
     /// the timeout to be confirmed.
-    public boolean isOver(long nowNanos) {
+    public boolean isExpired(long nowNanos) {
         return reports.isWaiting()
                 && nowNanos - reports.confirmed() > timeoutNanos * 2 / 3
                 && nowNanos - reports.oldestWaiting() > timeoutNanos / 6;

@@ -69,7 +69,7 @@ public final class Watches<W> {
     private long pathBytes;
 
     /// @param meter receives each change in the heap that is charged to a watcher, for which the
-    ///     caller has reserved [#maxBytes]. It must not change these watches
+    ///   caller has reserved [#maxBytes]. It must not change these watches
     public Watches(KeyedHash hash, ObjLongConsumer<W> meter) {
         this.paths = new WatchedPaths<>(hash);
         this.meter = meter;
@@ -227,7 +227,7 @@ public final class Watches<W> {
     /// without READ permission gets no event, but loses its one-shot watch.
     ///
     /// @param mayRead whether a watcher may read a znode with the given ACL, which is that of the
-    ///     event
+    ///   event
     /// @param out receives each watcher once; must not change these watches
     public void fire(WatchEvent event, BiPredicate<W, List<Acl>> mayRead, Consumer<W> out) {
         int modes = modes(event.type());

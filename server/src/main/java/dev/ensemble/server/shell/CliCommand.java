@@ -20,10 +20,11 @@ record CliCommand(
         Action action) {
     interface Action {
         void run(Shell shell, Arguments arguments)
-                throws IOException, RefusedException, UsageException;
+                throws IOException, RejectedException, UsageException;
     }
 
-    void run(Shell shell, List<String> given) throws IOException, RefusedException, UsageException {
+    void run(Shell shell, List<String> given)
+            throws IOException, RejectedException, UsageException {
         Arguments arguments;
         try {
             arguments = Arguments.parse(given, flags, valued);

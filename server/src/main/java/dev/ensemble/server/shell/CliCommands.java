@@ -123,7 +123,7 @@ public final class CliCommands {
     }
 
     private static void redo(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         int number;
         try {
             number = Integer.parseInt(args.word(0));
@@ -154,14 +154,14 @@ public final class CliCommands {
         }
     }
 
-    private static void addauth(Shell shell, Arguments args) throws IOException, RefusedException {
+    private static void addauth(Shell shell, Arguments args) throws IOException, RejectedException {
         Response answer = shell.client().authenticate(args.word(0), args.word(1).getBytes(UTF_8));
         if (!answer.ok()) {
-            throw RefusedException.of(answer, "scheme " + args.word(0));
+            throw RejectedException.of(answer, "scheme " + args.word(0));
         }
     }
 
-    private static void whoami(Shell shell, Arguments args) throws IOException, RefusedException {
+    private static void whoami(Shell shell, Arguments args) throws IOException, RejectedException {
         if (shell.ask(new Request.WhoAmI(), "whoami") instanceof Reply.Identities identities) {
             shell.print("Auth scheme: User");
             for (Id id : identities.users()) {
@@ -175,7 +175,7 @@ public final class CliCommands {
     }
 
     private static void addWatch(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String mode = args.options().getOrDefault('m', "PERSISTENT_RECURSIVE");
         int number =
                 switch (mode.toUpperCase(Locale.ROOT)) {
@@ -195,14 +195,14 @@ public final class CliCommands {
     /// Removes the watches of all kinds without -c or -d, or with -a. Ignores -l, which removes
     /// watches locally without a connection: here the server always removes them.
     private static void removeWatches(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         int type = args.has('c') ? 1 : args.has('d') ? 2 : 3;
         String path = args.word(0);
         shell.ask(new Request.RemoveWatches(shell.serverPath(path), type), path);
     }
 
     private static void create(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String path = args.word(0);
         String data = args.wordOrNull(1);
         String acl = args.wordOrNull(2);
@@ -250,13 +250,13 @@ public final class CliCommands {
     }
 
     private static void delete(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String path = args.word(0);
         shell.ask(new Request.Delete(shell.serverPath(path), args.version()), path);
     }
 
     private static void get(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String path = args.word(0);
         Reply reply = shell.ask(new Request.GetData(shell.serverPath(path), args.has('w')), path);
         if (reply instanceof Reply.Data got) {
@@ -278,7 +278,7 @@ public final class CliCommands {
     }
 
     private static void set(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String path = args.word(0);
         byte[] data = args.has('b') ? base64(args.word(1)) : args.word(1).getBytes(UTF_8);
         Reply reply =
@@ -301,7 +301,7 @@ public final class CliCommands {
     }
 
     private static void stat(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String path = args.word(0);
         Reply reply = shell.ask(new Request.Exists(shell.serverPath(path), args.has('w')), path);
         if (reply instanceof Reply.Stats stats) {
@@ -310,7 +310,7 @@ public final class CliCommands {
     }
 
     private static void ls(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         if (args.has('R')) {
             SubtreeCommands.list(shell, args.word(0));
             return;
@@ -326,7 +326,7 @@ public final class CliCommands {
     }
 
     private static void getAcl(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String path = args.word(0);
         Reply reply = shell.ask(new Request.GetAcl(shell.serverPath(path)), path);
         if (reply instanceof Reply.AclList list) {
@@ -338,7 +338,7 @@ public final class CliCommands {
     }
 
     private static void setAcl(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         List<Acl> acl = AclText.parse(args.word(1));
         if (args.has('R')) {
             SubtreeCommands.setAcl(shell, args.word(0), acl, args);
@@ -351,13 +351,13 @@ public final class CliCommands {
     }
 
     private static void sync(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         shell.ask(new Request.Sync(shell.serverPath(args.word(0))), args.word(0));
         shell.print("Sync is OK");
     }
 
     private static void getAllChildrenNumber(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String path = args.word(0);
         Reply reply = shell.ask(new Request.GetAllChildrenNumber(shell.serverPath(path)), path);
         if (reply instanceof Reply.ChildCount(int count)) {
@@ -366,7 +366,7 @@ public final class CliCommands {
     }
 
     private static void getEphemerals(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String prefix = args.words().isEmpty() ? "/" : args.word(0);
         Reply reply = shell.ask(new Request.GetEphemerals(shell.serverPath(prefix)), prefix);
         if (reply instanceof Reply.Ephemerals(var paths)) {

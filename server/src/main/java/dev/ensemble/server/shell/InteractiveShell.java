@@ -50,8 +50,8 @@ final class InteractiveShell {
                         .variable(LineReader.HISTORY_IGNORE, "addauth *");
         String home = System.getenv("HOME");
         if (home != null && Files.isWritable(Path.of(home))) {
-            Path folder = Files.createDirectories(Path.of(home, ".ensemble"));
-            builder.variable(LineReader.HISTORY_FILE, folder.resolve("cli_history"));
+            Path directory = Files.createDirectories(Path.of(home, ".ensemble"));
+            builder.variable(LineReader.HISTORY_FILE, directory.resolve("cli_history"));
         }
         return builder.build();
     }

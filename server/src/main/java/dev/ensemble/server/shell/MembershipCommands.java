@@ -22,7 +22,7 @@ final class MembershipCommands {
 
     private MembershipCommands() {}
 
-    static void config(Shell shell, Arguments args) throws IOException, RefusedException {
+    static void config(Shell shell, Arguments args) throws IOException, RejectedException {
         if (shell.ask(new Request.GetData(CONFIG, args.has('w')), CONFIG)
                 instanceof Reply.Data got) {
             String text = got.data() == null ? "" : new String(got.data(), UTF_8);
@@ -50,7 +50,7 @@ final class MembershipCommands {
     }
 
     static void reconfig(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         boolean whole = args.has('f') || args.has('m');
         boolean steps = args.has('a') || args.has('r');
         if (whole && steps) {

@@ -69,7 +69,7 @@ final class QuotaCommands {
     }
 
     static void set(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String path = shell.serverPath(args.word(0));
         if (path.startsWith(ROOT)) {
             throw new UsageException("cannot set a quota under the path: " + ROOT);
@@ -86,7 +86,7 @@ final class QuotaCommands {
         if (!shell.call(new Request.Exists(path, false)).ok()) {
             throw new UsageException(args.word(0) + " does not exist.");
         }
-        refuseNested(shell, path);
+        rejectNested(shell, path);
         String at = makeParents(shell, path);
         String before = text(shell, at + LIMITS);
         Numbers numbers = before == null ? Numbers.none() : Numbers.parse(before);
@@ -114,8 +114,8 @@ final class QuotaCommands {
     }
 
     /// Rejects a quota above or below another one: at most one quota may apply to a znode.
-    private static void refuseNested(Shell shell, String path)
-            throws IOException, RefusedException, UsageException {
+    private static void rejectNested(Shell shell, String path)
+            throws IOException, RejectedException, UsageException {
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
             String above = ROOT + path.substring(0, slash);
             if (text(shell, above + LIMITS) != null) {
@@ -130,12 +130,12 @@ final class QuotaCommands {
     }
 
     private static String makeParents(Shell shell, String path)
-            throws IOException, RefusedException {
+            throws IOException, RejectedException {
         for (int slash = path.indexOf('/', 1); ; slash = path.indexOf('/', slash + 1)) {
             String next = ROOT + (slash < 0 ? path : path.substring(0, slash));
             Response made = shell.call(create(next, null));
             if (!made.ok() && !made.is(Code.NODE_EXISTS)) {
-                throw RefusedException.of(made, next);
+                throw RejectedException.of(made, next);
             }
             if (slash < 0) {
                 return next;
@@ -148,7 +148,7 @@ final class QuotaCommands {
     }
 
     static void list(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String path = args.word(0);
         String at = ROOT + shell.serverPath(path);
         shell.note("absolute path is " + at + LIMITS);
@@ -165,7 +165,7 @@ final class QuotaCommands {
     }
 
     static void delete(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String at = ROOT + shell.serverPath(args.word(0));
         String before = text(shell, at + LIMITS);
         if (before == null) {
@@ -188,7 +188,7 @@ final class QuotaCommands {
     }
 
     /// Deletes this znode, and its ancestors as long as they have no other children.
-    private static void trim(Shell shell, String path) throws IOException, RefusedException {
+    private static void trim(Shell shell, String path) throws IOException, RejectedException {
         String at = path;
         while (!at.equals(ROOT) && children(shell, at).isEmpty()) {
             shell.ask(new Request.Delete(at, -1), at);
@@ -204,13 +204,13 @@ final class QuotaCommands {
     }
 
     private static @Nullable String text(Shell shell, String path)
-            throws IOException, RefusedException {
+            throws IOException, RejectedException {
         Response answer = shell.call(new Request.GetData(path, false));
         if (answer.is(Code.NO_NODE)) {
             return null;
         }
         if (!(answer.reply() instanceof Reply.Data got)) {
-            throw RefusedException.of(answer, path);
+            throw RejectedException.of(answer, path);
         }
         return got.data() == null ? "" : new String(got.data(), UTF_8);
     }

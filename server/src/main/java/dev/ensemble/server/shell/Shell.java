@@ -23,7 +23,7 @@ import java.util.Locale;
 /// `err`, as in `zkCli.sh`. The exit codes are for scripts.
 public final class Shell implements AutoCloseable {
     public static final int OK = 0;
-    public static final int REFUSED = 1;
+    public static final int REJECTED = 1;
     public static final int WRONG_USAGE = 2;
     public static final int NOT_CONNECTED = 3;
 
@@ -156,9 +156,9 @@ public final class Shell implements AutoCloseable {
         } catch (UsageException e) {
             err.println(e.getMessage());
             return WRONG_USAGE;
-        } catch (RefusedException e) {
+        } catch (RejectedException e) {
             err.println(e.getMessage());
-            return REFUSED;
+            return REJECTED;
         } catch (IOException e) {
             err.println(e.getMessage());
             return NOT_CONNECTED;
@@ -219,10 +219,10 @@ public final class Shell implements AutoCloseable {
     /// Returns the reply to a successful request.
     ///
     /// @param path the path that an error message names
-    Reply ask(Request request, String path) throws IOException, RefusedException {
+    Reply ask(Request request, String path) throws IOException, RejectedException {
         Response answer = call(request);
         if (!answer.ok()) {
-            throw RefusedException.of(answer, onServer(path));
+            throw RejectedException.of(answer, onServer(path));
         }
         return answer.reply();
     }

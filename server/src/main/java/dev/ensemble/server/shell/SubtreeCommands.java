@@ -20,19 +20,19 @@ final class SubtreeCommands {
     private SubtreeCommands() {}
 
     private interface Visitor {
-        void visit(String path) throws IOException, RefusedException, UsageException;
+        void visit(String path) throws IOException, RejectedException, UsageException;
     }
 
     /// Prints every path of a subtree.
     static void list(Shell shell, String root)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         walk(shell, root, shell::print);
     }
 
     /// Visits a subtree level by level, as `zkCli.sh` does. Skips znodes that were deleted
     /// meanwhile, except the root.
     private static void walk(Shell shell, String root, Visitor visitor)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         var left = new ArrayDeque<String>();
         left.add(root);
         while (!left.isEmpty()) {
@@ -43,7 +43,7 @@ final class SubtreeCommands {
                 continue;
             }
             if (!(answer.reply() instanceof Reply.Children(var names, _))) {
-                throw RefusedException.of(answer, path);
+                throw RejectedException.of(answer, path);
             }
             if (path.equals(root)) {
                 visitor.visit(root);
@@ -59,7 +59,7 @@ final class SubtreeCommands {
     /// Deletes a subtree, children before parents. Other clients may delete znodes in it at the
     /// same time.
     static void deleteAll(Shell shell, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         String root = args.word(0);
         if (root.equals("/")) {
             throw new UsageException("deleteall / would delete everything; name a path below it");
@@ -82,10 +82,10 @@ final class SubtreeCommands {
     }
 
     private static void deleted(Shell shell, CompletableFuture<Response> sent, String path)
-            throws IOException, RefusedException {
+            throws IOException, RejectedException {
         Response answer = shell.client().await(sent);
         if (!answer.ok() && !answer.is(Code.NO_NODE)) {
-            throw RefusedException.of(answer, path);
+            throw RejectedException.of(answer, path);
         }
     }
 
@@ -103,7 +103,7 @@ final class SubtreeCommands {
     }
 
     static void setAcl(Shell shell, String root, List<Acl> acl, Arguments args)
-            throws IOException, RefusedException, UsageException {
+            throws IOException, RejectedException, UsageException {
         int version = args.version();
         walk(
                 shell,

@@ -265,11 +265,11 @@ public final class CompatStatus implements ServerInfo {
     }
 
     /// Returns the total size of matching files. A file that is deleted concurrently counts as 0.
-    private static long bytesIn(Path folder, Predicate<Path> which) {
-        if (!Files.isDirectory(folder)) {
+    private static long bytesIn(Path directory, Predicate<Path> which) {
+        if (!Files.isDirectory(directory)) {
             return 0;
         }
-        try (Stream<Path> entries = Files.list(folder)) {
+        try (Stream<Path> entries = Files.list(directory)) {
             // Undo files are not part of the state, and are too many to examine on an I/O thread.
             return entries.filter(entry -> !entry.toString().endsWith(UndoFiles.SUFFIX))
                     .mapToLong(entry ->

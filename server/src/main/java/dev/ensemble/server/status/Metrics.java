@@ -147,7 +147,7 @@ public final class Metrics implements AutoCloseable {
         to.time(
                 "snapshottime",
                 "Time to write a checkpoint in ms",
-                parts.stateFlusher().flushMicros());
+                parts.checkpointer().flushMicros());
         addStartup(to, parts.start());
         PauseMonitor pauses = parts.pauses();
         if (pauses != null) {
@@ -350,7 +350,7 @@ public final class Metrics implements AutoCloseable {
         to.flag(
                 "disk_growth_refused",
                 "1 if this leader rejects writes that need space, since no quorum has space",
-                status.usage().refusesGrowth());
+                status.usage().rejectsGrowth());
         addTreeUsage(to, status.usage().treeUsage());
     }
 
@@ -384,7 +384,7 @@ public final class Metrics implements AutoCloseable {
         to.counter("log_bytes", "Bytes written to the log", log.bytes());
     }
 
-    private static void addStartup(MetricList to, StatusSource.StartupFigures start) {
+    private static void addStartup(MetricList to, StatusSource.StartupStats start) {
         to.flag(
                 "data_put_aside",
                 "1 if corrupt data was moved aside at startup, to be copied from other members",

@@ -52,7 +52,7 @@ public final class StatusReport {
                 config.myid(),
                 version,
                 config.hash(),
-                new StatusJson.ConfigFile(file.waitingForRestart(), file.refusalReason()),
+                new StatusJson.ConfigFile(file.waitingForRestart(), file.rejectionReason()),
                 ensembleId(status),
                 lower(status.role()),
                 status.leader() == 0 ? null : status.leader(),
@@ -69,7 +69,7 @@ public final class StatusReport {
                 statusSource.measuredLinks().entrySet().stream()
                         .map(link -> roundTrip(link.getKey(), link.getValue()))
                         .toList(),
-                zxids(status, parts.stateFlusher().storedZxid()),
+                zxids(status, parts.checkpointer().storedZxid()),
                 tree(status.usage().treeUsage()),
                 new StatusJson.Identity(
                         lower(identity.state()), hex(identity.incarnation()), identity.starts()),

@@ -7,10 +7,10 @@ import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.link.Links;
+import dev.ensemble.server.loop.Checkpointer;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.loop.Scrubber;
-import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.metrics.Summary;
@@ -47,12 +47,12 @@ public final class StatusSource {
             Store store,
             @Nullable Links links,
             ClientServer clients,
-            StateFlusher stateFlusher,
+            Checkpointer checkpointer,
             PeerLoop loop,
             Watchdog watchdog,
             Scrubber scrubber,
             AuthSchemes schemes,
-            StartupFigures start,
+            StartupStats start,
             @Nullable PauseMonitor pauses,
             @Nullable Tls memberTls,
             @Nullable Tls clientTls,
@@ -64,14 +64,14 @@ public final class StatusSource {
     /// @param loadMicros time to load the data
     /// @param transactions number of transactions that were read from the log
     /// @param wasDamaged whether some data was unusable, and must be copied from other members
-    public record StartupFigures(
+    public record StartupStats(
             SummarySnapshot loadMicros, SummarySnapshot transactions, boolean wasDamaged) {
-        public static StartupFigures of(long nanos, RecoveredData recovered) {
+        public static StartupStats of(long nanos, RecoveredData recovered) {
             var micros = new Summary();
             micros.add(nanos / 1000);
             var read = new Summary();
             read.add(recovered.log().size());
-            return new StartupFigures(
+            return new StartupStats(
                     micros.snapshot(), read.snapshot(), recovered.hasMovedDataAside());
         }
     }
@@ -211,8 +211,8 @@ public final class StatusSource {
         return parts().store();
     }
 
-    public StateFlusher stateFlusher() {
-        return parts().stateFlusher();
+    public Checkpointer checkpointer() {
+        return parts().checkpointer();
     }
 
     public Scrubber scrubber() {
@@ -411,7 +411,7 @@ public final class StatusSource {
             warnings.add(quotaWarning);
         }
         Optional.ofNullable(running.clients().memoryWarning()).ifPresent(warnings::add);
-        String postponed = running.stateFlusher().postponedReason();
+        String postponed = running.checkpointer().postponedReason();
         if (postponed != null) {
             warnings.add(
                     "the checkpoint cannot be written, and the log keeps growing: " + postponed);
@@ -423,8 +423,8 @@ public final class StatusSource {
 
     private void addConfigWarnings(List<String> warnings) {
         ReloadStatus status = reloadStatus;
-        if (status.refusalReason() != null) {
-            warnings.add("the changed configuration is not used: " + status.refusalReason());
+        if (status.rejectionReason() != null) {
+            warnings.add("the changed configuration is not used: " + status.rejectionReason());
         }
         if (!status.waitingForRestart().isEmpty()) {
             warnings.add(
@@ -444,7 +444,7 @@ public final class StatusSource {
                             space.lowWaterBytes() >> 20,
                             status.usage().paused() ? "; this member is paused until then" : ""));
         }
-        if (status.usage().refusesGrowth()) {
+        if (status.usage().rejectsGrowth()) {
             warnings.add(
                     "no quorum has space on its disks: writes that need space are"
                             + " rejected with QuotaExceeded; delete data or enlarge the"

@@ -1,7 +1,7 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.CurrentDirectories;
 
 import java.io.IOException;
 import java.util.List;
@@ -16,7 +16,7 @@ final class AsideFiles {
     /// Moves all checkpoints and logs aside, including the [SuspectFiles].
     static void moveAll(Disk disk) throws IOException {
         for (String name : disk.list(Disk.ROOT)) {
-            if (CurrentFolders.isData(name)) {
+            if (CurrentDirectories.isData(name)) {
                 disk.rename(name, unusedName(disk, PREFIX + name));
             }
         }
@@ -29,7 +29,7 @@ final class AsideFiles {
             String original = name.substring(SuspectFiles.PREFIX.length());
             disk.rename(name, unusedName(disk, PREFIX + original));
         }
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         SuspectFiles.deleteRecord(disk);
     }
 

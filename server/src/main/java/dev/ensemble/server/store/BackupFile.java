@@ -5,7 +5,7 @@ import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.codec.StateCodec;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.tree.HashKey;
@@ -41,7 +41,7 @@ import java.util.zip.Inflater;
 /// Reads and writes backups: one version of the tree in one file. It contains every transaction up
 /// to its zxid and none after it. The format is described in `docs/dev/storage.md`.
 ///
-/// A backup is either read completely or rejected with a [DamagedException]. Each chunk and the
+/// A backup is either read completely or rejected with a [CorruptDataException]. Each chunk and the
 /// whole file have a checksum, and the resulting tree must match the zxid and the digest in the
 /// header.
 public final class BackupFile {
@@ -214,23 +214,24 @@ public final class BackupFile {
 
     /// Reads only the header.
     ///
-    /// @throws DamagedException if this is not a backup, or the header is corrupt
+    /// @throws CorruptDataException if this is not a backup, or the header is corrupt
     public static Header header(InputStream from) throws IOException {
         try {
             return header(new DataInputStream(from));
         } catch (EOFException e) {
-            throw new DamagedException("the backup is incomplete: it ends within its header", e);
+            throw new CorruptDataException(
+                    "the backup is incomplete: it ends within its header", e);
         }
     }
 
     private static Header header(DataInputStream in) throws IOException {
         byte[] magic = in.readNBytes(MAGIC.length);
         if (!Arrays.equals(magic, MAGIC)) {
-            throw new DamagedException("the file is not an Ensemble backup");
+            throw new CorruptDataException("the file is not an Ensemble backup");
         }
         int length = in.readInt();
         if (length < 0 || length > MAX_HEADER_BYTES) {
-            throw new DamagedException(
+            throw new CorruptDataException(
                     "the backup is corrupt: its header has the length " + length);
         }
         return Header.parse(in.readNBytes(length));
@@ -239,7 +240,7 @@ public final class BackupFile {
     /// Reads a whole backup.
     ///
     /// @param key for the new tree
-    /// @throws DamagedException if the backup is corrupt
+    /// @throws CorruptDataException if the backup is corrupt
     /// @throws StoreException if only a later release can read it
     /// @throws HeapTooSmallException if the backup is intact, but too large to load
     public static Content read(InputStream from, HashKey key, HeapCheck heap) throws IOException {
@@ -264,21 +265,22 @@ public final class BackupFile {
             byte[] computed = hashed.getMessageDigest().digest();
             byte[] written = in.readNBytes(computed.length);
             if (!Arrays.equals(computed, written)) {
-                throw new DamagedException(
+                throw new CorruptDataException(
                         "the backup is corrupt: checksum mismatch, expected "
                                 + HexFormat.of().formatHex(written)
                                 + ", computed "
                                 + HexFormat.of().formatHex(computed));
             }
             if (in.read() >= 0) {
-                throw new DamagedException("the backup is corrupt: there is data after its end");
+                throw new CorruptDataException(
+                        "the backup is corrupt: there is data after its end");
             }
             heap.requireLoadable(size.bytes());
             Tree tree = loader.finish();
             check(header, tree);
             return new Content(header, tree);
         } catch (EOFException e) {
-            throw new DamagedException("the backup is incomplete", e);
+            throw new CorruptDataException("the backup is incomplete", e);
         }
     }
 
@@ -293,7 +295,7 @@ public final class BackupFile {
     /// Checks that the tree matches the header.
     static void check(Header header, Tree tree) throws IOException {
         if (tree.zxid() != header.zxid() || !tree.ensemble().id().equals(header.ensembleId())) {
-            throw new DamagedException(
+            throw new CorruptDataException(
                     "the backup is corrupt: its header has zxid "
                             + Zxid.text(header.zxid())
                             + " of ensemble "
@@ -306,7 +308,7 @@ public final class BackupFile {
         // Digests of different versions cannot be compared. The checksums have already shown that
         // the content is intact.
         if (header.digestVersion() == Tree.DIGEST_VERSION && tree.digest() != header.digest()) {
-            throw new DamagedException(
+            throw new CorruptDataException(
                     "the backup is corrupt: its header has the digest "
                             + Long.toHexString(header.digest())
                             + ", its content "
@@ -323,7 +325,7 @@ public final class BackupFile {
                 || length > MAX_CHUNK_BYTES
                 || packedLength < 0
                 || packedLength > length + (length >> 8) + 1024) {
-            throw new DamagedException(
+            throw new CorruptDataException(
                     "the backup is corrupt: a chunk has the lengths "
                             + length
                             + " and "
@@ -334,7 +336,7 @@ public final class BackupFile {
             throw new EOFException();
         }
         if (crc(packed) != checksum) {
-            throw new DamagedException("the backup is corrupt: checksum mismatch in a chunk");
+            throw new CorruptDataException("the backup is corrupt: checksum mismatch in a chunk");
         }
         var inflater = new Inflater();
         try {
@@ -344,13 +346,14 @@ public final class BackupFile {
             while (at < length) {
                 int more = inflater.inflate(raw, at, length - at);
                 if (more == 0) {
-                    throw new DamagedException("the backup is corrupt: a chunk is too short");
+                    throw new CorruptDataException("the backup is corrupt: a chunk is too short");
                 }
                 at += more;
             }
             return raw;
         } catch (DataFormatException e) {
-            throw new DamagedException("the backup is corrupt: a chunk cannot be decompressed", e);
+            throw new CorruptDataException(
+                    "the backup is corrupt: a chunk cannot be decompressed", e);
         } finally {
             inflater.end();
         }
@@ -364,7 +367,7 @@ public final class BackupFile {
             if (keyLength < 0
                     || valueLength < 0
                     || (long) keyLength + valueLength > in.available()) {
-                throw new DamagedException(
+                throw new CorruptDataException(
                         "the backup is corrupt: an entry is longer than its chunk");
             }
             byte[] key = in.readNBytes(keyLength);

@@ -7,17 +7,17 @@ import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.TxnLog;
-import dev.ensemble.server.store.state.CurrentFolders;
-import dev.ensemble.server.store.state.StateEngine;
-import dev.ensemble.server.store.state.StateStore;
-import dev.ensemble.server.store.state.WholeState;
+import dev.ensemble.server.store.state.CheckpointEngine;
+import dev.ensemble.server.store.state.CheckpointStore;
+import dev.ensemble.server.store.state.CurrentDirectories;
+import dev.ensemble.server.store.state.FullCheckpointWriter;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
@@ -61,12 +61,12 @@ public final class BackupRestore {
     /// @param ensembleId id of the new ensemble
     /// @param self the member as declared in its configuration file
     /// @param afterEpoch clients may have seen zxids up to this epoch; the new ensemble begins with
-    ///     a later one
+    ///   a later one
     /// @param recoveryId id of the restore. If present, existing data in the directory is set
-    ///     aside, and a repeated call with the same id changes nothing. If null, the directory must
-    ///     be empty
+    ///   aside, and a repeated call with the same id changes nothing. If null, the directory must
+    ///   be empty
     /// @param keepsSessions whether sessions and their ephemeral znodes are kept. Only valid if
-    ///     nothing happened after the backup
+    ///   nothing happened after the backup
     /// @param together the members that all start from this data; null if this one starts alone
     public record Target(
             String ensembleId,
@@ -112,11 +112,12 @@ public final class BackupRestore {
     public record Outcome(long zxid, int znodes, int endedSessions, boolean done) {}
 
     private final Disk disk;
-    private final StateEngine.Opener opener;
+    private final CheckpointEngine.Opener opener;
     private final StoreOptions options;
     private final LongSupplier random;
 
-    BackupRestore(Disk disk, StateEngine.Opener opener, StoreOptions options, LongSupplier random) {
+    BackupRestore(
+            Disk disk, CheckpointEngine.Opener opener, StoreOptions options, LongSupplier random) {
         this.disk = disk;
         this.opener = opener;
         this.options = options;
@@ -131,19 +132,20 @@ public final class BackupRestore {
 
     /// Restores a backup into a data directory.
     ///
-    /// @param stateFolder directory for the checkpoint
-    /// @param logFolder directory for everything else; the same one unless `dataLogDir` is set
+    /// @param stateDirectory directory for the checkpoint
+    /// @param logDirectory directory for everything else; the same one unless `dataLogDir` is set
     /// @throws StoreException if the directory is in use, or must be empty and is not
     public static Outcome restore(
-            Path stateFolder,
-            Path logFolder,
+            Path stateDirectory,
+            Path logDirectory,
             Tree backup,
             Target target,
             StoreOptions options,
             long timeMillis)
             throws IOException {
         var random = new SecureRandom();
-        LockedVolumes volumes = LockedVolumes.lock(stateFolder, logFolder, options.trustEmptyLog());
+        LockedVolumes volumes =
+                LockedVolumes.lock(stateDirectory, logDirectory, options.trustEmptyLog());
         try (Disk disk = volumes.disk()) {
             return new BackupRestore(disk, volumes.stateOpener(), options, random::nextLong)
                     .restore(backup, target, timeMillis);
@@ -157,7 +159,7 @@ public final class BackupRestore {
             return new Outcome(Zxid.NONE, 0, 0, false);
         }
         if (recoveryId == null) {
-            requireEmptyFolder();
+            requireEmptyDirectory();
         } else {
             requireSameMember(myid);
         }
@@ -170,7 +172,7 @@ public final class BackupRestore {
                     singleMemberTree(
                             backup, target.after(acceptedEpoch()), incarnation, timeMillis);
         } else {
-            QuorumConfig members = commonBeginning(backup, target, together);
+            QuorumConfig members = sharedInitialConfig(backup, target, together);
             incarnation = Objects.requireNonNull(members.members().get(myid)).incarnation();
             // The clocks of the hosts differ, and all members need the same tree.
             restored = firstTree(backup, target, members, 0);
@@ -181,7 +183,7 @@ public final class BackupRestore {
         }
         stage(restored);
         MARKER.write(disk, marker);
-        putAside();
+        moveAside();
         install(Zxid.epoch(restored.zxid()), timeMillis);
         if (recoveryId != null) {
             new QuorumLossRecovery(recoveryId, myid, Zxid.NONE).markDone(disk);
@@ -197,7 +199,7 @@ public final class BackupRestore {
                         0,
                         Map.of(myid, incarnation)));
         disk.delete(MARKER.name());
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         int ended = backup.sessionCount() - restored.sessionCount();
         return new Outcome(restored.zxid(), restored.znodeCount(), ended, true);
     }
@@ -214,7 +216,7 @@ public final class BackupRestore {
     private @Nullable Integer owner() throws IOException {
         try {
             return disk.exists(IdentityFile.FILE.name()) ? IdentityFile.read(disk).myid() : null;
-        } catch (DamagedException _) {
+        } catch (CorruptDataException _) {
             return null;
         }
     }
@@ -223,7 +225,7 @@ public final class BackupRestore {
     private long acceptedEpoch() throws IOException {
         try {
             return disk.exists(EpochsFile.NAME) ? EpochsFile.read(disk).accepted() : 0;
-        } catch (DamagedException | StoreException _) {
+        } catch (CorruptDataException | StoreException _) {
             return 0;
         }
     }
@@ -234,7 +236,7 @@ public final class BackupRestore {
                 && !disk.exists(MirrorStore.FILE.name());
     }
 
-    private void requireEmptyFolder() throws IOException {
+    private void requireEmptyDirectory() throws IOException {
         List<String> found =
                 disk.list(Disk.ROOT).stream().filter(name -> !name.endsWith(".tmp")).toList();
         if (!found.isEmpty() && !isUnfinished()) {
@@ -283,25 +285,25 @@ public final class BackupRestore {
 
     /// Renames existing data to `aside.*`. After an interruption that may include restored data,
     /// which cannot be distinguished from the original.
-    private void putAside() throws IOException {
+    private void moveAside() throws IOException {
         // The identity is deleted first. A member that found the rest missing would rejoin as
         // empty.
         disk.delete(IdentityFile.FILE.name());
-        disk.syncFolder(Disk.ROOT);
-        disk.delete(CurrentFolders.FILE.name());
+        disk.syncDirectory(Disk.ROOT);
+        disk.delete(CurrentDirectories.FILE.name());
         AsideFiles.moveAll(disk);
     }
 
     /// Moves the staged data into place. Does not write the identity.
     private void install(long epoch, long timeMillis) throws IOException {
-        var current = new CurrentFolders(1, 1);
-        disk.rename(STAGED_STATE, current.stateFolder());
-        disk.rename(STAGED_LOG, current.logFolder());
+        var current = new CurrentDirectories(1, 1);
+        disk.rename(STAGED_STATE, current.stateDirectory());
+        disk.rename(STAGED_LOG, current.logDirectory());
         disk.delete(DISTRUSTED);
         if (acceptedEpoch() == 0) {
             disk.delete(EpochsFile.NAME); // A valid file stays until it has the higher epoch.
         }
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         // Members that start together share a tree that does not depend on the clock. The accepted
         // epoch does, and the first leader chooses a higher one.
         EpochsFile.write(disk, new Epochs(Math.max(epoch, Zxid.clockEpoch(timeMillis)), epoch));
@@ -335,7 +337,8 @@ public final class BackupRestore {
     /// Each incarnation is a hash of everything that must be equal. If two hosts were given
     /// different data, each member treats the other as having a replaced disk, and ignores its
     /// votes.
-    private static QuorumConfig commonBeginning(Tree backup, Target target, QuorumConfig together) {
+    private static QuorumConfig sharedInitialConfig(
+            Tree backup, Target target, QuorumConfig together) {
         var members = new TreeMap<Integer, QuorumConfig.Server>();
         String beginning =
                 String.join(
@@ -400,24 +403,24 @@ public final class BackupRestore {
         return tree.finish();
     }
 
-    /// Stores the tree and returns its checksum, see [WholeState].
+    /// Stores the tree and returns its checksum, see [FullCheckpointWriter].
     private long store(Tree restored) throws IOException {
-        disk.makeFolder(STAGED_STATE);
+        disk.makeDirectory(STAGED_STATE);
         long checksum;
-        try (StateEngine engine = opener.open(STAGED_STATE)) {
-            checksum = WholeState.write(restored, engine);
+        try (CheckpointEngine engine = opener.open(STAGED_STATE)) {
+            checksum = FullCheckpointWriter.write(restored, engine);
         }
-        disk.syncFolder(STAGED_STATE);
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(STAGED_STATE);
+        disk.syncDirectory(Disk.ROOT);
         return checksum;
     }
 
     /// Reads the checkpoint back, and checks that it matches what was written.
     private void verify(Tree restored, long checksum) throws IOException {
-        try (StateEngine engine = opener.open(STAGED_STATE)) {
-            if (StateStore.storedZxid(engine) != restored.zxid()
-                    || WholeState.checksum(engine) != checksum) {
-                throw new DamagedException(
+        try (CheckpointEngine engine = opener.open(STAGED_STATE)) {
+            if (CheckpointStore.storedZxid(engine) != restored.zxid()
+                    || FullCheckpointWriter.checksum(engine) != checksum) {
+                throw new CorruptDataException(
                         "the restored data is corrupt: reading it back differs from"
                                 + " what was written. Nothing was changed; check the disk");
             }

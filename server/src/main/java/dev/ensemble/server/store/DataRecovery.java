@@ -7,7 +7,7 @@ import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
@@ -17,10 +17,10 @@ import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.LogScan;
 import dev.ensemble.server.store.log.Truncation;
 import dev.ensemble.server.store.log.TxnLog;
-import dev.ensemble.server.store.state.CurrentFolders;
-import dev.ensemble.server.store.state.StateEngine;
-import dev.ensemble.server.store.state.StateStore;
-import dev.ensemble.server.store.state.WholeState;
+import dev.ensemble.server.store.state.CheckpointEngine;
+import dev.ensemble.server.store.state.CheckpointStore;
+import dev.ensemble.server.store.state.CurrentDirectories;
+import dev.ensemble.server.store.state.FullCheckpointWriter;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.liveness.StartCounters;
@@ -49,7 +49,7 @@ final class DataRecovery {
     /// @param known the tree that this process has stored in the directory; null if it has not
     record Context(
             Disk disk,
-            StateEngine.Opener opener,
+            CheckpointEngine.Opener opener,
             StoreOptions options,
             HashKey key,
             @Nullable Tree known,
@@ -75,18 +75,18 @@ final class DataRecovery {
     /// @throws StoreException if a server without other voters has lost transactions, in which case
     ///   nothing has been changed
     StartupRecovery.Opened load(MemberIdentity identity) throws IOException {
-        DataFolders folders = DataFolders.find(disk, context.opener(), disk);
-        if (folders.defect() != null) {
-            defects.add(folders.defect());
+        DataDirectories directories = DataDirectories.find(disk, context.opener(), disk);
+        if (directories.defect() != null) {
+            defects.add(directories.defect());
         }
-        CurrentFolders current = folders.current();
-        Truncation.finish(disk, current.logFolder());
+        CurrentDirectories current = directories.current();
+        Truncation.finish(disk, current.logDirectory());
         if (EpochsFile.isFromEarlierRelease(disk)) {
             // After a rollback, the earlier release may have truncated the log without moving the
             // marker.
-            EndMarker.discard(disk, current.logFolder());
+            EndMarker.discard(disk, current.logDirectory());
         }
-        StateStore state = openCheckpoint(current);
+        CheckpointStore state = openCheckpoint(current);
         try {
             Tree checkpoint =
                     state != null
@@ -94,12 +94,12 @@ final class DataRecovery {
                             : replayCommitted(current, Tree.initial(context.key()));
             StoreOptions.Memory memory = context.options().memory();
             var tail = new Tail(memory.oldVersionBytes().applyAsLong(checkpoint.heapBytes()));
-            LogScan scan = LogScan.read(disk, current.logFolder(), checkpoint.zxid(), tail);
+            LogScan scan = LogScan.read(disk, current.logDirectory(), checkpoint.zxid(), tail);
             if (tail.isTooLarge()) {
                 // The checkpoint was emptied or rolled back, or the heap is nearly full.
                 checkpoint = replayCommitted(current, checkpoint);
                 tail = new Tail(Long.MAX_VALUE);
-                scan = LogScan.read(disk, current.logFolder(), checkpoint.zxid(), tail);
+                scan = LogScan.read(disk, current.logDirectory(), checkpoint.zxid(), tail);
             }
             List<LogEntry> entries = tail.entries;
             defects.addAll(scan.defects());
@@ -111,13 +111,15 @@ final class DataRecovery {
                 SuspectFiles.write(disk, found.damage());
             }
             if (state == null) {
-                current = new CurrentFolders(CurrentFolders.nextStateNumber(disk), current.log());
+                current =
+                        new CurrentDirectories(
+                                CurrentDirectories.nextStateNumber(disk), current.log());
                 state = storeCheckpoint(current, checkpoint);
             } else if (checkpoint.zxid() > state.storedZxid()) {
                 state.flush(checkpoint);
             }
-            removeOtherFolders(current, found);
-            if (folders.defect() != null || !current.equals(folders.current())) {
+            removeOtherDirectories(current, found);
+            if (directories.defect() != null || !current.equals(directories.current())) {
                 current.write(disk);
             }
             MemberIdentity self = found.hasLostPromises() ? reincarnate(identity) : identity;
@@ -125,7 +127,7 @@ final class DataRecovery {
             // block. Writing it again makes both slots valid and durable, in the current format.
             EpochsFile.write(disk, found.epochs());
             StartCounters seen = seenStarts();
-            String keptIn = found.isCut() ? keptName(current.logFolder(), found) : null;
+            String keptIn = found.isCut() ? keptName(current.logDirectory(), found) : null;
             report(scan, found, keptIn);
             var recovered =
                     new RecoveredData(
@@ -233,7 +235,7 @@ final class DataRecovery {
         boolean hasLostEntries = cut != null && cut.provenZxid() > scan.end();
         LogDamage damage = SuspectFiles.read(disk, epochs.current());
         if (cut != null && isAlone && hasLostEntries) {
-            throw refusal(scan, cut);
+            throw rejection(scan, cut);
         } else if (cut != null && !isAlone) {
             damage = damage == null ? cut : damage.and(cut);
         }
@@ -245,7 +247,7 @@ final class DataRecovery {
                 hasLostEntries);
     }
 
-    private StoreException refusal(LogScan scan, LogDamage cut) {
+    private StoreException rejection(LogScan scan, LogDamage cut) {
         return new StoreException(
                 ("%s. The log once reached %s, but can be read only up to %s. This server has no"
                      + " other voter to copy from, so its data was left as it is. Put the missing"
@@ -256,13 +258,14 @@ final class DataRecovery {
     }
 
     /// Returns null if the checkpoint is corrupt or missing.
-    private @Nullable StateStore openCheckpoint(CurrentFolders current) throws IOException {
+    private @Nullable CheckpointStore openCheckpoint(CurrentDirectories current)
+            throws IOException {
         try {
-            StateStore state =
-                    StateStore.open(
+            CheckpointStore state =
+                    CheckpointStore.open(
                             disk,
                             context.opener(),
-                            current.stateFolder(),
+                            current.stateDirectory(),
                             context.key(),
                             context.known());
             Tree tree = state.storedTree();
@@ -270,9 +273,9 @@ final class DataRecovery {
                 return state;
             }
             state.close();
-            throw new DamagedException(
-                    "the checkpoint " + current.stateFolder() + " is incomplete");
-        } catch (DamagedException e) {
+            throw new CorruptDataException(
+                    "the checkpoint " + current.stateDirectory() + " is incomplete");
+        } catch (CorruptDataException e) {
             defects.add(String.valueOf(e.getMessage()));
             return null;
         }
@@ -280,14 +283,14 @@ final class DataRecovery {
 
     /// Applies the committed entries that continue a tree. The log may be much larger than the
     /// heap.
-    private Tree replayCommitted(CurrentFolders current, Tree from) throws IOException {
+    private Tree replayCommitted(CurrentDirectories current, Tree from) throws IOException {
         long committed =
-                LogScan.read(disk, current.logFolder(), from.zxid(), (_, _) -> {}).committed();
+                LogScan.read(disk, current.logDirectory(), from.zxid(), (_, _) -> {}).committed();
         var codec = new TxnCodec();
         var loader = new Tree.Loader(from);
         LogScan.read(
                 disk,
-                current.logFolder(),
+                current.logDirectory(),
                 from.zxid(),
                 (zxid, bytes) -> {
                     if (zxid <= committed) {
@@ -299,20 +302,22 @@ final class DataRecovery {
         return loader.finish();
     }
 
-    private StateStore storeCheckpoint(CurrentFolders in, Tree tree) throws IOException {
-        StateStore.create(disk, context.opener(), in.stateFolder());
+    private CheckpointStore storeCheckpoint(CurrentDirectories in, Tree tree) throws IOException {
+        CheckpointStore.create(disk, context.opener(), in.stateDirectory());
         if (tree.zxid() != Zxid.NONE) {
             // A flush would sort all paths at once, which a full heap has no room for. The zxid is
             // stored last, so an interrupted write leaves no checkpoint.
-            try (StateEngine engine = context.opener().open(in.stateFolder())) {
-                long _ = WholeState.write(tree, engine);
+            try (CheckpointEngine engine = context.opener().open(in.stateDirectory())) {
+                long _ = FullCheckpointWriter.write(tree, engine);
             }
         }
-        return StateStore.open(disk, context.opener(), in.stateFolder(), context.key(), tree);
+        return CheckpointStore.open(
+                disk, context.opener(), in.stateDirectory(), context.key(), tree);
     }
 
     /// Removes an incomplete snapshot, what an installation has replaced, or a corrupt checkpoint.
-    private void removeOtherFolders(CurrentFolders current, Findings found) throws IOException {
+    private void removeOtherDirectories(CurrentDirectories current, Findings found)
+            throws IOException {
         for (String name : current.others(disk)) {
             if (found.isCut() || found.damage() != null) {
                 disk.rename(name, keptName(name, found));
@@ -320,7 +325,7 @@ final class DataRecovery {
                 disk.delete(name);
             }
         }
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
     }
 
     private String keptName(String name, Findings found) throws IOException {
@@ -335,7 +340,7 @@ final class DataRecovery {
                 return EpochsFile.read(disk);
             }
             defects.add("the file epochs is missing");
-        } catch (DamagedException e) {
+        } catch (CorruptDataException e) {
             defects.add(String.valueOf(e.getMessage()));
         }
         return identity.state() == MemberIdentity.State.MEMBER ? null : Epochs.NONE;
@@ -346,7 +351,7 @@ final class DataRecovery {
     /// again.
     private MemberIdentity reincarnate(MemberIdentity was) throws IOException {
         disk.delete(EpochsFile.NAME);
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         MemberIdentity next = was.withIncarnation(context.newIncarnation());
         IdentityFile.write(disk, next);
         return next;
@@ -397,7 +402,7 @@ final class DataRecovery {
     private StartCounters seenStarts() throws IOException {
         try {
             return StartsFile.read(disk);
-        } catch (DamagedException _) {
+        } catch (CorruptDataException _) {
             return StartCounters.NONE;
         }
     }

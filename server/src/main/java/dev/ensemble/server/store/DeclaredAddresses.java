@@ -1,7 +1,7 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.QuorumConfig;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 
@@ -50,7 +50,7 @@ public final class DeclaredAddresses {
         try {
             String text = disk.exists(FILE.name()) ? FILE.text(FILE.read(disk), ADDRESSES) : "";
             return text.isEmpty() ? Set.of() : Set.copyOf(Arrays.asList(text.split(" ", -1)));
-        } catch (DamagedException _) {
+        } catch (CorruptDataException _) {
             return Set.of();
         }
     }

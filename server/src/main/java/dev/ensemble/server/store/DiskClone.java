@@ -7,14 +7,14 @@ import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.DiskReserve;
-import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.CheckpointEngine;
+import dev.ensemble.server.store.state.CurrentDirectories;
 import dev.ensemble.server.store.state.RocksEngine;
-import dev.ensemble.server.store.state.StateEngine;
 
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -84,7 +84,7 @@ public final class DiskClone {
     private final DiskCopy own;
     private final Disk state;
     private final Disk log;
-    private final StateEngine.Opener opener;
+    private final CheckpointEngine.Opener opener;
     private final Request request;
     private final Consumer<String> warnings;
 
@@ -93,7 +93,7 @@ public final class DiskClone {
             DiskCopy own,
             Disk state,
             Disk log,
-            StateEngine.Opener opener,
+            CheckpointEngine.Opener opener,
             Request request,
             Consumer<String> warnings) {
         this.own = own;
@@ -110,14 +110,14 @@ public final class DiskClone {
             DiskCopy own, Request request, Consumer<String> warnings, long timeMillis)
             throws IOException {
         for (DiskCopy copy : request.isSeed() ? request.copies() : List.<DiskCopy>of()) {
-            FolderDisk.requireUnused(copy.logDirectory());
+            FileSystemDisk.requireUnused(copy.logDirectory());
         }
-        try (var log = FolderDisk.lock(own.logDirectory())) {
+        try (var log = FileSystemDisk.lock(own.logDirectory())) {
             if (!own.hasTwoVolumes()) {
                 return new DiskClone(own, log, log, RocksEngine.opener(log), request, warnings)
                         .run(timeMillis);
             }
-            try (var state = FolderDisk.lock(own.stateDirectory())) {
+            try (var state = FileSystemDisk.lock(own.stateDirectory())) {
                 return new DiskClone(own, state, log, RocksEngine.opener(state), request, warnings)
                         .run(timeMillis);
             }
@@ -144,7 +144,7 @@ public final class DiskClone {
         }
         log.delete(BackupRestore.MARKER.name());
         log.delete(MARKER.name());
-        log.syncFolder(Disk.ROOT);
+        log.syncDirectory(Disk.ROOT);
         return outcome;
     }
 
@@ -286,14 +286,14 @@ public final class DiskClone {
         Disk disk = begin(holdsCopy);
         // An interrupted run may have begun to make this member the seed.
         for (String name : disk.list(Disk.ROOT)) {
-            if (CurrentFolders.isData(name)
-                    || name.equals(CurrentFolders.FILE.name())
+            if (CurrentDirectories.isData(name)
+                    || name.equals(CurrentDirectories.FILE.name())
                     || name.equals(EpochsFile.NAME)
                     || name.equals(MirrorStore.AWAITS_MEMBERS.name())) {
                 disk.delete(name);
             }
         }
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         IdentityFile.write(
                 disk,
                 new MemberIdentity(
@@ -311,8 +311,8 @@ public final class DiskClone {
     /// @return all volumes as one
     private Disk begin(boolean holdsCopy) throws IOException {
         for (Disk volume : holdsCopy ? volumes() : List.<Disk>of()) {
-            volume.makeFolder(MOVING);
-            volume.syncFolder(Disk.ROOT);
+            volume.makeDirectory(MOVING);
+            volume.syncDirectory(Disk.ROOT);
         }
         MARKER.write(log, Map.of());
         BackupRestore.MARKER.write(log, Map.of());
@@ -320,8 +320,8 @@ public final class DiskClone {
             // The identity is moved first. A member that found the rest missing would rejoin as
             // empty.
             log.rename(IDENTITY, MOVING + "/" + IDENTITY);
-            log.syncFolder(MOVING);
-            log.syncFolder(Disk.ROOT);
+            log.syncDirectory(MOVING);
+            log.syncDirectory(Disk.ROOT);
             finishMoving();
         }
         return own.hasTwoVolumes() ? TwoVolumes.of(log, state, false) : log;
@@ -334,17 +334,17 @@ public final class DiskClone {
                 continue;
             }
             for (String name : volume.list(Disk.ROOT)) {
-                if (CurrentFolders.isLog(name)) {
+                if (CurrentDirectories.isLog(name)) {
                     DiskReserve.delete(volume, name); // The new log needs that space.
                 }
                 if (!staying.contains(name)) {
                     volume.rename(name, MOVING + "/" + name);
                 }
             }
-            volume.syncFolder(MOVING);
-            volume.syncFolder(Disk.ROOT);
+            volume.syncDirectory(MOVING);
+            volume.syncDirectory(Disk.ROOT);
             volume.rename(MOVING, SOURCE);
-            volume.syncFolder(Disk.ROOT);
+            volume.syncDirectory(Disk.ROOT);
         }
     }
 }

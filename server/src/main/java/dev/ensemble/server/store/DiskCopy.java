@@ -1,9 +1,9 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 
@@ -18,7 +18,7 @@ import java.security.SecureRandom;
 /// @param logDirectory the same as `stateDirectory` unless the member had a `dataLogDir`
 public record DiskCopy(Path stateDirectory, Path logDirectory) {
     /// @param tree includes every entry of the log, since a member acks an entry before it learns
-    ///     that it is committed
+    ///   that it is committed
     /// @param epoch the highest that the member had accepted
     /// @param defect why the tree may lack transactions that the member had; null if it does not
     /// @param isTrusted false if the tree may also hold data that the ensemble did not
@@ -39,12 +39,12 @@ public record DiskCopy(Path stateDirectory, Path logDirectory) {
         return !stateDirectory.equals(logDirectory);
     }
 
-    /// @throws DamagedException if no data can be read
+    /// @throws CorruptDataException if no data can be read
     Content read() throws IOException {
-        try (var state = FolderDisk.openReadOnly(stateDirectory);
-                var log = FolderDisk.openReadOnly(logDirectory)) {
+        try (var state = FileSystemDisk.openReadOnly(stateDirectory);
+                var log = FileSystemDisk.openReadOnly(logDirectory)) {
             if (!log.exists(IdentityFile.FILE.name())) {
-                throw new DamagedException(
+                throw new CorruptDataException(
                         state.exists(TwoVolumes.COPY)
                                 ? "it holds only a member's dataDir; its dataLogDir is needed too"
                                 : "it holds no member's data: the file identity is missing");
@@ -57,7 +57,7 @@ public record DiskCopy(Path stateDirectory, Path logDirectory) {
             var key = new HashKey(random.nextLong(), random.nextLong());
             Salvage found = Salvage.readInUse(stateDirectory, logDirectory, key);
             if (found.tree().zxid() == Zxid.NONE) {
-                throw new DamagedException("it holds no intact transaction: " + found.loss());
+                throw new CorruptDataException("it holds no intact transaction: " + found.loss());
             }
             String defect = found.loss();
             boolean isTrusted = !log.exists(StartupRecovery.DISTRUSTED);
@@ -77,7 +77,7 @@ public record DiskCopy(Path stateDirectory, Path logDirectory) {
     private static long acceptedEpoch(Disk log) throws IOException {
         try {
             return log.exists(EpochsFile.NAME) ? EpochsFile.read(log).accepted() : 0;
-        } catch (DamagedException _) {
+        } catch (CorruptDataException _) {
             return 0; // The tree's epoch and the clock still bound the new epoch.
         }
     }

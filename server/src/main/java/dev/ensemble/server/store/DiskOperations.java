@@ -8,9 +8,9 @@ import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.SegmentCheck;
 import dev.ensemble.server.store.log.TxnLog;
-import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.CheckpointStore;
+import dev.ensemble.server.store.state.CurrentDirectories;
 import dev.ensemble.server.store.state.SnapshotReceiver;
-import dev.ensemble.server.store.state.StateStore;
 import dev.ensemble.server.zab.DiskOp;
 
 import org.jspecify.annotations.Nullable;
@@ -59,11 +59,11 @@ public final class DiskOperations implements Closeable {
     /// What the log must contain at one moment.
     ///
     /// @param truncations how often this process has truncated a log
-    record LogContent(String folder, long truncations, List<SegmentCheck.Expected> segments) {
+    record LogContent(String directory, long truncations, List<SegmentCheck.Expected> segments) {
         /// Returns the current version of a segment of `earlier`; null if it was deleted.
         SegmentCheck.@Nullable Expected find(LogContent earlier, SegmentCheck.Expected segment) {
             return segments.stream()
-                    .filter(each -> folder.equals(earlier.folder))
+                    .filter(each -> directory.equals(earlier.directory))
                     .filter(each -> each.name().equals(segment.name()) && each.id() == segment.id())
                     .findAny()
                     .orElse(null);
@@ -74,7 +74,7 @@ public final class DiskOperations implements Closeable {
     private final StoreOptions options;
     private final LongSupplier randomIds;
     private final EpochsFile.Writer epochs;
-    private final StateStore stateStore;
+    private final CheckpointStore checkpointStore;
     private final LogMetrics metrics;
     private final List<DiskOp.Append> batch = new ArrayList<>();
 
@@ -82,7 +82,7 @@ public final class DiskOperations implements Closeable {
     private final LearnerNeeds learnerNeeds;
     private final UndoFiles undoFiles;
 
-    private volatile CurrentFolders current;
+    private volatile CurrentDirectories current;
     private TxnLog log;
     private long batchBytes;
     private long batchOperationId;
@@ -96,21 +96,24 @@ public final class DiskOperations implements Closeable {
             Disk disk,
             StoreOptions options,
             LongSupplier randomIds,
-            StateStore stateStore,
+            CheckpointStore checkpointStore,
             LearnerNeeds learnerNeeds,
             LogMetrics metrics,
-            CurrentFolders current,
+            CurrentDirectories current,
             TxnLog log)
             throws IOException {
         this.disk = disk;
         this.epochs = EpochsFile.Writer.open(disk);
         this.options = options;
         this.randomIds = randomIds;
-        this.stateStore = stateStore;
+        this.checkpointStore = checkpointStore;
         this.learnerNeeds = learnerNeeds;
         this.undoFiles =
                 new UndoFiles(
-                        disk, current.stateFolder(), current.logFolder(), stateStore::storedZxid);
+                        disk,
+                        current.stateDirectory(),
+                        current.logDirectory(),
+                        checkpointStore::storedZxid);
         this.metrics = metrics;
         this.current = current;
         this.log = log;
@@ -148,8 +151,8 @@ public final class DiskOperations implements Closeable {
     }
 
     /// Returns the log directory in use. Any thread.
-    String logFolder() {
-        return current.logFolder();
+    String logDirectory() {
+        return current.logDirectory();
     }
 
     /// Returns whether the reserve was complete after the last job. Any thread.
@@ -185,7 +188,7 @@ public final class DiskOperations implements Closeable {
                 }
                 case TrimLog(long zxid) -> {
                     writeBatch(persisted);
-                    if (stateStore.isCorrupt() && log.isComplete()) {
+                    if (checkpointStore.isCorrupt() && log.isComplete()) {
                         continue; // The log is the only good copy on this disk (safety rule 22).
                     }
                     long needed = Math.min(learnerNeeds.lowestLogAfter(), undoFiles.keepLogAfter());
@@ -247,35 +250,35 @@ public final class DiskOperations implements Closeable {
     }
 
     private void truncate(long zxid) throws IOException {
-        if (zxid < stateStore.storedZxid()) {
+        if (zxid < checkpointStore.storedZxid()) {
             throw new IllegalStateException(
                     "cannot truncate the log to "
                             + Zxid.text(zxid)
                             + ": the checkpoint is already at "
-                            + Zxid.text(stateStore.storedZxid())
+                            + Zxid.text(checkpointStore.storedZxid())
                             + ", so the data of this or another member is corrupt");
         }
         syncedZxid = Math.min(syncedZxid, zxid);
         truncations++;
         epochs.limitSynced(zxid);
-        log.truncate(zxid, stateStore.storedZxid());
+        log.truncate(zxid, checkpointStore.storedZxid());
     }
 
     private void install(long zxid) throws IOException {
-        SnapshotReceiver received = stateStore.takeForInstall(zxid);
-        CurrentFolders next = new CurrentFolders(received.number(), current.log() + 1);
-        TxnLog empty = TxnLog.create(disk, next.logFolder(), zxid, options, randomIds, metrics);
+        SnapshotReceiver received = checkpointStore.takeForInstall(zxid);
+        CurrentDirectories next = new CurrentDirectories(received.number(), current.log() + 1);
+        TxnLog empty = TxnLog.create(disk, next.logDirectory(), zxid, options, randomIds, metrics);
         epochs.limitSynced(zxid);
         next.write(disk);
         // The snapshot is in use from here on. After a crash during the cleanup below, the next
         // start finishes it.
         log.close();
-        disk.delete(current.logFolder());
+        disk.delete(current.logDirectory());
         log = empty;
         current = next;
         syncedZxid = zxid;
-        undoFiles.moveTo(next.stateFolder(), next.logFolder());
-        stateStore.install(received);
+        undoFiles.moveTo(next.stateDirectory(), next.logDirectory());
+        checkpointStore.install(received);
     }
 
     long epochsSequence() {
@@ -306,7 +309,7 @@ public final class DiskOperations implements Closeable {
     }
 
     LogContent logContent() {
-        return new LogContent(current.logFolder(), truncations, log.expectedSegments());
+        return new LogContent(current.logDirectory(), truncations, log.expectedSegments());
     }
 
     /// Stops appending to a corrupt segment, unless the disk has no space for another one.
@@ -336,14 +339,14 @@ public final class DiskOperations implements Closeable {
 
     /// Any thread.
     boolean hasSpaceForSegment() throws IOException {
-        return disk.freeBytes(current.logFolder())
+        return disk.freeBytes(current.logDirectory())
                 >= 4L * options.growBytes() + options.batchBytes();
     }
 
-    /// See [StateStore.Repairs#switchTo]. The log thread changes `CURRENT` only while it installs a
-    /// snapshot, so any thread may call this.
+    /// See [CheckpointStore.Repairs#switchTo]. The log thread changes `CURRENT` only while it
+    /// installs a snapshot, so any thread may call this.
     void switchState(long number) throws IOException {
-        var next = new CurrentFolders(number, current.log());
+        var next = new CurrentDirectories(number, current.log());
         try {
             next.write(disk);
         } catch (IOException e) {
@@ -353,12 +356,12 @@ public final class DiskOperations implements Closeable {
             throw e;
         }
         current = next;
-        undoFiles.relocate(next.stateFolder());
+        undoFiles.relocate(next.stateDirectory());
     }
 
     private boolean isStillCurrent() {
         try {
-            return CurrentFolders.read(disk).equals(current);
+            return CurrentDirectories.read(disk).equals(current);
         } catch (IOException _) {
             return false;
         }

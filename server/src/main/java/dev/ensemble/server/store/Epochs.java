@@ -6,10 +6,10 @@ import dev.ensemble.server.model.Zxid;
 /// `acceptedEpoch` and `currentEpoch` in ZooKeeper.
 ///
 /// @param accepted latest epoch that the member accepted from a prospective leader; it must never
-///     accept a lower one
+///   accept a lower one
 /// @param current latest epoch whose initial history is completely on this disk
 /// @param syncedZxid the log was durable up to here when the epochs were stored, and has not been
-///     truncated below it. This lets startup detect that part of that initial history is missing
+///   truncated below it. This lets startup detect that part of that initial history is missing
 record Epochs(long accepted, long current, long syncedZxid) {
     /// Epochs of an empty disk.
     static final Epochs NONE = new Epochs(0, 0);

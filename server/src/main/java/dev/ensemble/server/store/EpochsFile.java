@@ -1,6 +1,6 @@
 package dev.ensemble.server.store;
 
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
@@ -156,7 +156,7 @@ final class EpochsFile {
             close();
             file = null;
             disk.rename(REWRITTEN, NAME);
-            disk.syncFolder(Disk.ROOT);
+            disk.syncDirectory(Disk.ROOT);
             last = new SlotContent(was.sequence + SLOTS, was.epochs);
         }
 
@@ -177,7 +177,7 @@ final class EpochsFile {
 
     /// Returns the stored epochs.
     ///
-    /// @throws DamagedException if neither slot is valid
+    /// @throws CorruptDataException if neither slot is valid
     static Epochs read(Disk disk) throws IOException {
         byte[] content = disk.read(NAME);
         if (isVersion1(content)) {
@@ -187,7 +187,7 @@ final class EpochsFile {
         }
         SlotContent newest = newest(content);
         if (newest == null) {
-            throw new DamagedException("the file epochs is corrupt: checksum mismatch");
+            throw new CorruptDataException("the file epochs is corrupt: checksum mismatch");
         }
         return newest.epochs;
     }
@@ -202,18 +202,19 @@ final class EpochsFile {
     /// Checks every block on the device, including those that startup does not need.
     ///
     /// @param sequence number of the last write
-    /// @throws DamagedException if a block does not match one of the last two writes
+    /// @throws CorruptDataException if a block does not match one of the last two writes
     static void verify(Disk disk, String name, long sequence) throws IOException {
         disk.evictFromCache(name);
         byte[] content = disk.read(name);
         if (content.length != SLOTS * SLOT_BYTES) {
-            throw new DamagedException("the file has " + content.length + " bytes");
+            throw new CorruptDataException("the file has " + content.length + " bytes");
         }
         for (int at = 0; at < content.length; at += BLOCK_BYTES) {
             long expected = at / SLOT_BYTES == slot(sequence) ? sequence : sequence - 1;
             SlotContent block = block(content, at);
             if (expected >= 0 && (block == null || block.sequence != expected)) {
-                throw new DamagedException("the block at byte " + at + " is corrupt or outdated");
+                throw new CorruptDataException(
+                        "the block at byte " + at + " is corrupt or outdated");
             }
         }
     }
@@ -251,7 +252,7 @@ final class EpochsFile {
             out.println("  accepted " + epochs.accepted());
             out.println("  current " + epochs.current());
             return true;
-        } catch (DamagedException | StoreException e) {
+        } catch (CorruptDataException | StoreException e) {
             out.println("  BAD: " + e.getMessage());
             return false;
         }
@@ -306,7 +307,7 @@ final class EpochsFile {
                             !values.containsKey(SYNCED));
             // A block found in the wrong slot is a misdirected write by the disk.
             return at / SLOT_BYTES == slot(block.sequence) ? block : null;
-        } catch (DamagedException _) {
+        } catch (CorruptDataException _) {
             return null;
         }
     }

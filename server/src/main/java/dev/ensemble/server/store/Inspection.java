@@ -7,17 +7,17 @@ import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.log.LogFormat;
 import dev.ensemble.server.store.log.LogScan;
 import dev.ensemble.server.store.log.Truncation;
-import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.CheckpointEngine;
+import dev.ensemble.server.store.state.CurrentDirectories;
 import dev.ensemble.server.store.state.RocksEngine;
-import dev.ensemble.server.store.state.StateEngine;
 import dev.ensemble.server.tree.StateChange;
 
 import java.io.IOException;
@@ -32,25 +32,25 @@ import java.util.List;
 ///
 /// The methods return whether everything that they read is intact.
 public final class Inspection {
-    private final Path folder;
-    private final FolderDisk disk;
+    private final Path directory;
+    private final FileSystemDisk disk;
     private final PrintWriter out;
 
-    /// @throws StoreException if `folder` is not a data directory
-    public Inspection(Path folder, PrintWriter out) throws IOException {
-        this.folder = folder;
-        this.disk = FolderDisk.openReadOnly(folder);
+    /// @throws StoreException if `directory` is not a data directory
+    public Inspection(Path directory, PrintWriter out) throws IOException {
+        this.directory = directory;
+        this.disk = FileSystemDisk.openReadOnly(directory);
         this.out = out;
         boolean anything =
                 disk.list(Disk.ROOT).stream()
                         .anyMatch(name ->
                                 name.equals(IdentityFile.FILE.name())
-                                        || name.contains(CurrentFolders.FILE.name())
+                                        || name.contains(CurrentDirectories.FILE.name())
                                         || name.startsWith(AsideFiles.PREFIX)
-                                        || CurrentFolders.isData(name));
+                                        || CurrentDirectories.isData(name));
         if (!anything) {
             throw new StoreException(
-                    folder
+                    directory
                             + " is not a member's data directory: it contains neither the"
                             + " files identity and CURRENT nor directories state.N and"
                             + " log.N");
@@ -61,7 +61,10 @@ public final class Inspection {
     public boolean identity() throws IOException {
         boolean good = true;
         for (String name :
-                List.of(IdentityFile.FILE.name(), EpochsFile.NAME, CurrentFolders.FILE.name())) {
+                List.of(
+                        IdentityFile.FILE.name(),
+                        EpochsFile.NAME,
+                        CurrentDirectories.FILE.name())) {
             out.println(name + ":");
             if (!disk.exists(name)) {
                 out.println("  missing");
@@ -78,7 +81,7 @@ public final class Inspection {
                     .forEach(line -> out.println("  " + line));
             try {
                 file.read(disk);
-            } catch (DamagedException | StoreException e) {
+            } catch (CorruptDataException | StoreException e) {
                 out.println("  BAD: " + e.getMessage());
                 good = false;
             }
@@ -105,7 +108,7 @@ public final class Inspection {
     }
 
     private boolean log(String name, boolean entries) throws IOException {
-        out.println(name + (CurrentFolders.isData(name) ? ":" : " (not in use):"));
+        out.println(name + (CurrentDirectories.isData(name) ? ":" : " (not in use):"));
         if (!disk.exists(name)) {
             out.println("  missing");
             return false;
@@ -125,7 +128,7 @@ public final class Inspection {
             out.println("  has intact batches up to " + Zxid.text(scan.readableZxid()));
         }
         List<String> defects =
-                CurrentFolders.isData(name) ? scan.defects() : scan.defectsOfUnusedLog();
+                CurrentDirectories.isData(name) ? scan.defects() : scan.defectsOfUnusedLog();
         defects.forEach(defect -> out.println("  BAD: " + defect));
         return defects.isEmpty();
     }
@@ -198,8 +201,8 @@ public final class Inspection {
                     "setCounters " + set.path() + " next child " + set.childrenCreated();
             case Txn.Multi(List<Txn> parts) ->
                     "multi " + parts.stream().map(Inspection::describe).toList();
-            case Txn.Refused(var code) -> "refused " + code;
-            case Txn.RefusedMulti(var codes) -> "refused multi " + codes;
+            case Txn.Rejected(var code) -> "refused " + code;
+            case Txn.RejectedMulti(var codes) -> "refused multi " + codes;
             case Txn.CreateSession create -> "createSession of " + create.timeoutMillis() + " ms";
             case Txn.AttachSession(int timeoutMillis) ->
                     "attachSession of " + timeoutMillis + " ms";
@@ -223,20 +226,20 @@ public final class Inspection {
     }
 
     private boolean state(String name, boolean znodes) throws IOException {
-        out.println(name + (CurrentFolders.isData(name) ? ":" : " (not in use):"));
+        out.println(name + (CurrentDirectories.isData(name) ? ":" : " (not in use):"));
         if (!disk.exists(name)) {
             out.println("  missing");
             return false;
         }
-        try (RocksEngine engine = RocksEngine.openReadOnly(folder.resolve(name))) {
+        try (RocksEngine engine = RocksEngine.openReadOnly(directory.resolve(name))) {
             return state(engine, znodes);
-        } catch (DamagedException e) {
+        } catch (CorruptDataException e) {
             out.println("  BAD: " + e.getMessage());
             return false;
         }
     }
 
-    private boolean state(StateEngine engine, boolean znodes) throws IOException {
+    private boolean state(CheckpointEngine engine, boolean znodes) throws IOException {
         long[] counts = new long[3];
         engine.forEach((key, value) -> {
             try {
@@ -277,8 +280,8 @@ public final class Inspection {
     /// Returns the directory in use, or all directories of this kind if `CURRENT` cannot be read.
     private List<String> inForce(String kind) throws IOException {
         try {
-            CurrentFolders current = CurrentFolders.read(disk);
-            return List.of(kind.equals("log.") ? current.logFolder() : current.stateFolder());
+            CurrentDirectories current = CurrentDirectories.read(disk);
+            return List.of(kind.equals("log.") ? current.logDirectory() : current.stateDirectory());
         } catch (IOException e) {
             out.println("CURRENT cannot be read, so everything is shown: " + e.getMessage());
             return disk.list(Disk.ROOT).stream().filter(name -> name.startsWith(kind)).toList();

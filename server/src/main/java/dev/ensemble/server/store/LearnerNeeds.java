@@ -46,7 +46,7 @@ public final class LearnerNeeds {
     /// the learner has reached it.
     ///
     /// @return whether the learner continues a catch-up for which this log was kept: it has
-    ///     installed its snapshot, or has been sent earlier entries
+    ///   installed its snapshot, or has been sent earlier entries
     public boolean keepLog(int learner, long zxid) {
         Needs old = byLearner.get(learner);
         PromisedTree promised = old == null ? null : old.promised();

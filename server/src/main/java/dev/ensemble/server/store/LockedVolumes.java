@@ -1,9 +1,9 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.FileSystemDisk;
+import dev.ensemble.server.store.state.CheckpointEngine;
 import dev.ensemble.server.store.state.RocksEngine;
-import dev.ensemble.server.store.state.StateEngine;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,20 +13,20 @@ import java.nio.file.Path;
 ///
 /// @param disk both volumes as one; closing it unlocks them
 /// @param stateOpener opens the checkpoint
-record LockedVolumes(Disk disk, StateEngine.Opener stateOpener) {
-    /// @param stateFolder directory for the checkpoint
-    /// @param logFolder directory for everything else; the same one unless `dataLogDir` is set
+record LockedVolumes(Disk disk, CheckpointEngine.Opener stateOpener) {
+    /// @param stateDirectory directory for the checkpoint
+    /// @param logDirectory directory for everything else; the same one unless `dataLogDir` is set
     /// @param trustEmptyLog whether an empty log volume beside a checkpoint means that the log was
-    ///     lost
+    ///   lost
     /// @throws StoreException if a directory is in use, or if the two do not belong together
-    static LockedVolumes lock(Path stateFolder, Path logFolder, boolean trustEmptyLog)
+    static LockedVolumes lock(Path stateDirectory, Path logDirectory, boolean trustEmptyLog)
             throws IOException {
-        FolderDisk log = FolderDisk.lock(logFolder);
-        if (stateFolder.equals(logFolder)) {
+        FileSystemDisk log = FileSystemDisk.lock(logDirectory);
+        if (stateDirectory.equals(logDirectory)) {
             return new LockedVolumes(log, RocksEngine.opener(log));
         }
         try {
-            FolderDisk state = FolderDisk.lock(stateFolder);
+            FileSystemDisk state = FileSystemDisk.lock(stateDirectory);
             try {
                 return new LockedVolumes(
                         TwoVolumes.of(log, state, trustEmptyLog), RocksEngine.opener(state));

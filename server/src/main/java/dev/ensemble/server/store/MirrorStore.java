@@ -3,15 +3,15 @@ package dev.ensemble.server.store;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.TxnLog;
-import dev.ensemble.server.store.state.CurrentFolders;
-import dev.ensemble.server.store.state.StateEngine;
-import dev.ensemble.server.store.state.StateStore;
+import dev.ensemble.server.store.state.CheckpointEngine;
+import dev.ensemble.server.store.state.CheckpointStore;
+import dev.ensemble.server.store.state.CurrentDirectories;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 
@@ -42,16 +42,20 @@ public final class MirrorStore implements AutoCloseable {
     static final KeyValueFile AWAITS_MEMBERS = new KeyValueFile("awaits-members");
 
     private static final String SEALED = "sealed";
-    private static final CurrentFolders FOLDERS = new CurrentFolders(1, 1);
+    private static final CurrentDirectories DIRECTORIES = new CurrentDirectories(1, 1);
 
     private final Disk disk;
     private final StoreOptions options;
     private final LongSupplier random;
-    private final StateStore state;
+    private final CheckpointStore state;
     private long sealed;
 
     private MirrorStore(
-            Disk disk, StoreOptions options, LongSupplier random, StateStore state, long sealed) {
+            Disk disk,
+            StoreOptions options,
+            LongSupplier random,
+            CheckpointStore state,
+            long sealed) {
         this.disk = disk;
         this.options = options;
         this.random = random;
@@ -61,13 +65,14 @@ public final class MirrorStore implements AutoCloseable {
 
     /// Opens the data directory of a mirror, or initializes an empty one.
     ///
-    /// @param stateFolder directory for the checkpoint
-    /// @param logFolder directory for everything else; the same one unless `dataLogDir` is set
+    /// @param stateDirectory directory for the checkpoint
+    /// @param logDirectory directory for everything else; the same one unless `dataLogDir` is set
     /// @throws StoreException if the directory is in use or holds other data
     public static MirrorStore open(
-            Path stateFolder, Path logFolder, HashKey key, StoreOptions options)
+            Path stateDirectory, Path logDirectory, HashKey key, StoreOptions options)
             throws IOException {
-        LockedVolumes volumes = LockedVolumes.lock(stateFolder, logFolder, options.trustEmptyLog());
+        LockedVolumes volumes =
+                LockedVolumes.lock(stateDirectory, logDirectory, options.trustEmptyLog());
         try {
             return open(
                     volumes.disk(),
@@ -83,7 +88,7 @@ public final class MirrorStore implements AutoCloseable {
 
     static MirrorStore open(
             Disk disk,
-            StateEngine.Opener opener,
+            CheckpointEngine.Opener opener,
             HashKey key,
             StoreOptions options,
             LongSupplier random)
@@ -97,10 +102,11 @@ public final class MirrorStore implements AutoCloseable {
             FILE.write(disk, Map.of(SEALED, "0"));
         }
         long sealed = FILE.number(FILE.read(disk), SEALED, 16);
-        if (!disk.exists(FOLDERS.stateFolder())) {
-            StateStore.create(disk, opener, FOLDERS.stateFolder());
+        if (!disk.exists(DIRECTORIES.stateDirectory())) {
+            CheckpointStore.create(disk, opener, DIRECTORIES.stateDirectory());
         }
-        StateStore state = StateStore.open(disk, opener, FOLDERS.stateFolder(), key);
+        CheckpointStore state =
+                CheckpointStore.open(disk, opener, DIRECTORIES.stateDirectory(), key);
         if (state.storedZxid() < sealed) {
             // The process crashed before the last tree was stored. Unless it is reset, the line
             // would seal the mirror as soon as it reaches that zxid.
@@ -126,31 +132,31 @@ public final class MirrorStore implements AutoCloseable {
 
     /// Returns whether a directory belongs to a member that started as a mirror.
     ///
-    /// @param logFolder the directory for everything except the checkpoint
-    public static boolean isFinished(Path logFolder) throws IOException {
-        FolderDisk disk = FolderDisk.openReadOnly(logFolder);
+    /// @param logDirectory the directory for everything except the checkpoint
+    public static boolean isFinished(Path logDirectory) throws IOException {
+        FileSystemDisk disk = FileSystemDisk.openReadOnly(logDirectory);
         return disk.exists(IdentityFile.FILE.name()) && disk.exists(FORMER.name());
     }
 
     /// Returns the zxid of the last mirrored transaction of a member that [#isFinished].
-    public static long lastMirrored(Path logFolder) throws IOException {
-        return FORMER.number(FORMER.read(FolderDisk.openReadOnly(logFolder)), SEALED, 16);
+    public static long lastMirrored(Path logDirectory) throws IOException {
+        return FORMER.number(FORMER.read(FileSystemDisk.openReadOnly(logDirectory)), SEALED, 16);
     }
 
     /// Returns whether a directory has the data of a member, as opposed to none or that of a
     /// mirror.
-    public static boolean isMember(Path logFolder) throws IOException {
-        return FolderDisk.openReadOnly(logFolder).exists(IdentityFile.FILE.name());
+    public static boolean isMember(Path logDirectory) throws IOException {
+        return FileSystemDisk.openReadOnly(logDirectory).exists(IdentityFile.FILE.name());
     }
 
     /// Returns whether a member started alone and still waits for its declared members.
-    public static boolean awaitsMembers(Path logFolder) throws IOException {
-        return FolderDisk.openReadOnly(logFolder).exists(AWAITS_MEMBERS.name());
+    public static boolean awaitsMembers(Path logDirectory) throws IOException {
+        return FileSystemDisk.openReadOnly(logDirectory).exists(AWAITS_MEMBERS.name());
     }
 
     /// Makes a member that was imported alone add its declared members, as after a cutover.
-    public static void awaitMembers(Path logFolder) throws IOException {
-        try (FolderDisk disk = FolderDisk.lock(logFolder)) {
+    public static void awaitMembers(Path logDirectory) throws IOException {
+        try (FileSystemDisk disk = FileSystemDisk.lock(logDirectory)) {
             AWAITS_MEMBERS.write(disk, Map.of());
         }
     }
@@ -189,7 +195,7 @@ public final class MirrorStore implements AutoCloseable {
     /// after a crash.
     ///
     /// @param complete the stored tree, with everything that a member needs. Ignored if an earlier
-    ///     call has already stored the member's tree
+    ///   call has already stored the member's tree
     /// @return the zxid of the first transaction of the new ensemble
     public long finish(Tree complete, BackupRestore.Target target, long timeMillis)
             throws IOException {
@@ -204,12 +210,18 @@ public final class MirrorStore implements AutoCloseable {
         Tree tree = tree();
         long incarnation =
                 Objects.requireNonNull(tree.ensemble().members().get(myid)).incarnation();
-        disk.delete(FOLDERS.logFolder());
-        TxnLog.create(disk, FOLDERS.logFolder(), tree.zxid(), options, random, new LogMetrics())
+        disk.delete(DIRECTORIES.logDirectory());
+        TxnLog.create(
+                        disk,
+                        DIRECTORIES.logDirectory(),
+                        tree.zxid(),
+                        options,
+                        random,
+                        new LogMetrics())
                 .close();
         long epoch = Zxid.epoch(tree.zxid());
         EpochsFile.write(disk, new Epochs(epoch, epoch));
-        FOLDERS.write(disk);
+        DIRECTORIES.write(disk);
         FORMER.write(disk, Map.of(SEALED, Long.toHexString(sealed)));
         AWAITS_MEMBERS.write(disk, Map.of());
         // Everything else is on disk. This file allows the member to start.
@@ -224,7 +236,7 @@ public final class MirrorStore implements AutoCloseable {
                         Map.of(myid, incarnation)));
         disk.delete(FILE.name());
         disk.delete(BackupRestore.MARKER.name());
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         return tree.zxid();
     }
 

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /// @param id unique id of the decision
 /// @param survivor myid of the member whose data is kept
 /// @param zxid that member's log end at the time of the decision. A log that ends earlier is not
-///     the one that was chosen
+///   the one that was chosen
 /// @param timeMillis when the decision is carried out, which determines the new epoch; 0 if unknown
 public record QuorumLossRecovery(String id, int survivor, long zxid, long timeMillis) {
     static final KeyValueFile FILE = new KeyValueFile("recovery");
@@ -62,7 +62,7 @@ public record QuorumLossRecovery(String id, int survivor, long zxid, long timeMi
     }
 
     /// Returns why this disk is not the one that the administrator chose, or null if it is.
-    @Nullable String objection(RecoveredData recovered) {
+    @Nullable String mismatchReason(RecoveredData recovered) {
         if (Long.compareUnsigned(recovered.logEnd(), zxid) < 0) {
             return "its log ends at "
                     + Zxid.text(recovered.logEnd())

@@ -15,11 +15,12 @@ import java.util.List;
 /// A member's data as found on disk at startup.
 ///
 /// @param identity with the start counter already raised and stored
-/// @param stateZxid zxid of the checkpoint; the entries of `log` follow it
+/// @param checkpointZxid zxid of the checkpoint; the entries of `log` follow it
 /// @param stateEnsemble configuration in the checkpoint
 /// @param tree tree at `committedZxid`
-/// @param log all entries after `stateZxid`, committed or not
-/// @param committedZxid highest zxid known to be committed, from `stateZxid` to the end of the log
+/// @param log all entries after `checkpointZxid`, committed or not
+/// @param committedZxid highest zxid known to be committed, from `checkpointZxid` to the end of the
+///   log
 /// @param damage what the log lacks until a leader has repaired it; null if it is intact
 /// @param seenStarts highest start counter that this member has seen of each other disk
 /// @param warnings messages for the administrator
@@ -27,7 +28,7 @@ public record RecoveredData(
         MemberIdentity identity,
         long acceptedEpoch,
         long currentEpoch,
-        long stateZxid,
+        long checkpointZxid,
         QuorumConfig stateEnsemble,
         Tree tree,
         List<LogEntry> log,
@@ -42,7 +43,7 @@ public record RecoveredData(
 
     /// Returns the zxid of the last log entry, or of the checkpoint if the log is empty.
     public long logEnd() {
-        return log.isEmpty() ? stateZxid : log.getLast().zxid();
+        return log.isEmpty() ? checkpointZxid : log.getLast().zxid();
     }
 
     /// Returns whether the member lost its data after it had joined an ensemble. It must rejoin as
@@ -71,7 +72,7 @@ public record RecoveredData(
                 + " and "
                 + currentEpoch
                 + ", state of "
-                + Zxid.text(stateZxid)
+                + Zxid.text(checkpointZxid)
                 + ", committed "
                 + Zxid.text(committedZxid)
                 + ", log end "

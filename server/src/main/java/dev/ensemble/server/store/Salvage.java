@@ -3,17 +3,17 @@ package dev.ensemble.server.store;
 import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.LogScan;
 import dev.ensemble.server.store.log.LogSearch;
-import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.CheckpointEngine;
+import dev.ensemble.server.store.state.CheckpointStore;
+import dev.ensemble.server.store.state.CurrentDirectories;
 import dev.ensemble.server.store.state.RocksEngine;
-import dev.ensemble.server.store.state.StateEngine;
-import dev.ensemble.server.store.state.StateStore;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 
@@ -54,12 +54,12 @@ public record Salvage(
     /// Reads a data directory, whose log may be on another volume.
     ///
     /// @param checkpoint the checkpoint to start from; null for the one that reaches the highest
-    ///     zxid
+    ///   zxid
     public static Salvage read(
             Path stateDirectory, Path logDirectory, HashKey key, @Nullable String checkpoint)
             throws IOException {
-        try (var state = FolderDisk.openReadOnly(stateDirectory);
-                var log = FolderDisk.openReadOnly(logDirectory)) {
+        try (var state = FileSystemDisk.openReadOnly(stateDirectory);
+                var log = FileSystemDisk.openReadOnly(logDirectory)) {
             return read(state, RocksEngine.salvageOpener(state), log, key, checkpoint, true);
         }
     }
@@ -68,22 +68,22 @@ public record Salvage(
     /// history.
     public static Salvage readInUse(Path stateDirectory, Path logDirectory, HashKey key)
             throws IOException {
-        try (var state = FolderDisk.openReadOnly(stateDirectory);
-                var log = FolderDisk.openReadOnly(logDirectory)) {
+        try (var state = FileSystemDisk.openReadOnly(stateDirectory);
+                var log = FileSystemDisk.openReadOnly(logDirectory)) {
             return read(state, RocksEngine.salvageOpener(state), log, key, null, false);
         }
     }
 
     static Salvage read(
             Disk stateDisk,
-            StateEngine.Opener opener,
+            CheckpointEngine.Opener opener,
             Disk logDisk,
             HashKey key,
             @Nullable String checkpoint,
             boolean readsAside)
             throws IOException {
-        CurrentFolders current = DataFolders.find(stateDisk, opener, logDisk).current();
-        var logs = new Logs(logDisk, current.logFolder(), readsAside);
+        CurrentDirectories current = DataDirectories.find(stateDisk, opener, logDisk).current();
+        var logs = new Logs(logDisk, current.logDirectory(), readsAside);
         List<Source> sources = sources(stateDisk, opener, current, logs);
         var problems = new ArrayList<String>();
         for (Source source : sources) {
@@ -95,7 +95,7 @@ public record Salvage(
                         new Tree.Loader(
                                 source.checkpointZxid() == Zxid.NONE
                                         ? Tree.initial(key)
-                                        : StateStore.read(
+                                        : CheckpointStore.read(
                                                 stateDisk,
                                                 opener,
                                                 source.checkpoint(),
@@ -123,7 +123,7 @@ public record Salvage(
                                         ? "the log is empty"
                                         : String.join("; ", problems),
                         damage != null && damage.isOpenEnded());
-            } catch (DamagedException e) {
+            } catch (CorruptDataException e) {
                 problems.add(String.valueOf(e.getMessage()));
             }
         }
@@ -138,16 +138,16 @@ public record Salvage(
 
     /// Returns the sources, sorted by last zxid and then by checkpoint zxid, highest first.
     private static List<Source> sources(
-            Disk disk, StateEngine.Opener opener, CurrentFolders current, Logs logs)
+            Disk disk, CheckpointEngine.Opener opener, CurrentDirectories current, Logs logs)
             throws IOException {
         var names =
                 new ArrayList<>(logs.readsAside() ? AsideFiles.unused(disk, "state") : List.of());
-        if (disk.exists(current.stateFolder())) {
-            names.addFirst(current.stateFolder());
+        if (disk.exists(current.stateDirectory())) {
+            names.addFirst(current.stateDirectory());
         }
         var sources = new ArrayList<Source>();
         for (String name : names) {
-            long zxid = DataFolders.stateZxid(opener, name);
+            long zxid = DataDirectories.checkpointZxid(opener, name);
             if (zxid != Zxid.NONE) {
                 sources.add(new Source(name, zxid, logs.follow(name, zxid, _ -> {})));
             }
@@ -164,24 +164,24 @@ public record Salvage(
 
     private record Logs(Disk disk, String current, boolean readsAside) {
         /// Returns the logs, those most likely to belong to that checkpoint first.
-        List<String> folders(String checkpoint) throws IOException {
-            var folders =
+        List<String> directories(String checkpoint) throws IOException {
+            var directories =
                     new ArrayList<>(
                             readsAside ? AsideFiles.unused(disk, "log") : SuspectFiles.logs(disk));
             if (checkpoint.startsWith(AsideFiles.PREFIX)) {
-                folders.addLast(current);
+                directories.addLast(current);
             } else {
-                folders.addFirst(current);
+                directories.addFirst(current);
             }
-            return folders;
+            return directories;
         }
 
         /// Passes on the entries that follow a checkpoint, and returns the last zxid.
         long follow(String checkpoint, long from, Consumer<LogEntry> each) throws IOException {
-            List<String> folders = folders(checkpoint);
+            List<String> directories = directories(checkpoint);
             long last = from;
-            for (int i = 0; i < folders.size(); ) {
-                LogSearch.Run run = LogSearch.after(disk, folders.get(i), last, RUN_BYTES);
+            for (int i = 0; i < directories.size(); ) {
+                LogSearch.Run run = LogSearch.after(disk, directories.get(i), last, RUN_BYTES);
                 if (run != null && run.previousZxid() == last) {
                     run.entries().forEach(each);
                     last = run.entries().getLast().zxid();
@@ -205,10 +205,10 @@ public record Salvage(
             }
             // Any log may prove that more entries existed, unless the checkpoint in use has
             // replaced it.
-            boolean isInUse = CurrentFolders.isData(source.checkpoint());
+            boolean isInUse = CurrentDirectories.isData(source.checkpoint());
             var scans = new ArrayList<LogScan>();
-            for (String folder : isInUse ? List.of(current) : folders(source.checkpoint())) {
-                scans.add(LogScan.read(disk, folder, last, (_, _) -> {}));
+            for (String directory : isInUse ? List.of(current) : directories(source.checkpoint())) {
+                scans.add(LogScan.read(disk, directory, last, (_, _) -> {}));
             }
             boolean isReached =
                     last > source.checkpointZxid()
@@ -219,7 +219,7 @@ public record Salvage(
                 boolean isContinued = scan.readableZxid() < last && isReached;
                 if (damage != null && !isContinued) {
                     reasons.addAll(
-                            scan.folder().equals(current)
+                            scan.directory().equals(current)
                                     ? scan.defects()
                                     : scan.defectsOfUnusedLog());
                     all = all == null ? damage : all.and(damage);

@@ -1,6 +1,6 @@
 package dev.ensemble.server.store;
 
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.zab.liveness.StartCounters;
@@ -29,7 +29,7 @@ final class StartsFile {
 
     /// Returns the stored counters; empty if there is no file.
     ///
-    /// @throws DamagedException if the file is corrupt
+    /// @throws CorruptDataException if the file is corrupt
     static StartCounters read(Disk disk) throws IOException {
         if (!disk.exists(FILE.name())) {
             return StartCounters.NONE;
@@ -43,7 +43,7 @@ final class StartsFile {
                         new StartId(
                                 Long.parseLong(words[0]), Long.parseUnsignedLong(words[1], 16)));
             } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-                throw new DamagedException("the file starts has an invalid line: " + line, e);
+                throw new CorruptDataException("the file starts has an invalid line: " + line, e);
             }
         }
         return new StartCounters(latest);

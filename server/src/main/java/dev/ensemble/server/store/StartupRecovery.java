@@ -7,14 +7,14 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.log.DiskReserve;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.TxnLog;
-import dev.ensemble.server.store.state.CurrentFolders;
-import dev.ensemble.server.store.state.StateStore;
+import dev.ensemble.server.store.state.CheckpointStore;
+import dev.ensemble.server.store.state.CurrentDirectories;
 import dev.ensemble.server.zab.DiskOp;
 
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ import java.util.Map;
 final class StartupRecovery {
     private static final String TEMPORARY = ".tmp";
 
-    private static final CurrentFolders FIRST_FOLDERS = new CurrentFolders(1, 1);
+    private static final CurrentDirectories FIRST_DIRECTORIES = new CurrentDirectories(1, 1);
 
     /// Marker file: the data must not be used. It contains the reason.
     static final String DISTRUSTED = "distrusted";
@@ -53,7 +53,10 @@ final class StartupRecovery {
 
     /// The opened parts of the data directory.
     record Opened(
-            RecoveredData recovered, CurrentFolders current, TxnLog log, StateStore stateStore) {}
+            RecoveredData recovered,
+            CurrentDirectories current,
+            TxnLog log,
+            CheckpointStore checkpointStore) {}
 
     StartupRecovery(DataRecovery.Context context, int myid, @Nullable QuorumLossRecovery recovery) {
         this.context = context;
@@ -70,7 +73,7 @@ final class StartupRecovery {
             file.force();
         }
         disk.rename(DISTRUSTED + TEMPORARY, DISTRUSTED);
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
     }
 
     /// Opens the directory, or creates the files of a new member.
@@ -95,12 +98,12 @@ final class StartupRecovery {
             String reason = new String(disk.read(DISTRUSTED), StandardCharsets.UTF_8);
             return load(resetMember(identity, reason));
         }
-        if (!disk.exists(CurrentFolders.FILE.name())) {
+        if (!disk.exists(CurrentDirectories.FILE.name())) {
             boolean isMember = identity.state() == MemberIdentity.State.MEMBER;
             if (isMember && hasLostLogVolume()) {
                 return load(resetMember(identity, "the log and the file epochs are missing"));
             }
-            if (!isMember && !DataFolders.hasSegments(disk, FIRST_FOLDERS.logFolder())) {
+            if (!isMember && !DataDirectories.hasSegments(disk, FIRST_DIRECTORIES.logDirectory())) {
                 createEmptyData();
             }
         }
@@ -110,7 +113,7 @@ final class StartupRecovery {
     private boolean hasLostLogVolume() throws IOException {
         return !context.options().alone()
                 && !disk.exists(EpochsFile.NAME)
-                && CurrentFolders.logNumbers(disk).isEmpty();
+                && CurrentDirectories.logNumbers(disk).isEmpty();
     }
 
     private Opened load(MemberIdentity identity) throws IOException {
@@ -152,7 +155,7 @@ final class StartupRecovery {
         MemberIdentity identity = found.identity();
         String objection =
                 identity.state() == MemberIdentity.State.MEMBER
-                        ? decision.objection(found)
+                        ? decision.mismatchReason(found)
                         : "that data is missing or corrupt";
         if (objection != null) {
             close(opened);
@@ -208,7 +211,7 @@ final class StartupRecovery {
 
     private static void close(Opened opened) throws IOException {
         try (var _ = opened.log();
-                var _ = opened.stateStore()) {
+                var _ = opened.checkpointStore()) {
             // Closes both, even if closing one of them fails.
         }
     }
@@ -218,18 +221,18 @@ final class StartupRecovery {
     private void freeSpace() throws IOException {
         long neededBytes = 4L * context.options().growBytes();
         try {
-            CurrentFolders current = DataFolders.confirmed(disk, disk);
+            CurrentDirectories current = DataDirectories.confirmed(disk, disk);
             // Otherwise they stay until the data in use has proved to be intact.
             if (disk.freeBytes(Disk.ROOT) < neededBytes) {
                 for (String name : current.others(disk)) {
                     disk.delete(name);
                 }
             }
-        } catch (DamagedException _) {
+        } catch (CorruptDataException _) {
             // DataRecovery reads the file again and handles the damage.
         }
         for (String name : disk.list(Disk.ROOT)) {
-            if (CurrentFolders.isLog(name)) {
+            if (CurrentDirectories.isLog(name)) {
                 new DiskReserve(disk, context.options()).freeSpace(name, neededBytes);
             }
         }
@@ -264,7 +267,7 @@ final class StartupRecovery {
         MemberIdentity found;
         try {
             found = IdentityFile.read(disk);
-        } catch (DamagedException e) {
+        } catch (CorruptDataException e) {
             throw new StoreException(e.getMessage() + WITHOUT_IDENTITY);
         }
         if (found.myid() != myid) {
@@ -278,8 +281,8 @@ final class StartupRecovery {
     }
 
     private static boolean isData(String name) {
-        return CurrentFolders.isData(name)
-                || name.equals(CurrentFolders.FILE.name())
+        return CurrentDirectories.isData(name)
+                || name.equals(CurrentDirectories.FILE.name())
                 || name.equals(EpochsFile.NAME);
     }
 
@@ -292,17 +295,17 @@ final class StartupRecovery {
     }
 
     private void createEmptyData() throws IOException {
-        StateStore.create(disk, context.opener(), FIRST_FOLDERS.stateFolder());
+        CheckpointStore.create(disk, context.opener(), FIRST_DIRECTORIES.stateDirectory());
         TxnLog.create(
                         disk,
-                        FIRST_FOLDERS.logFolder(),
+                        FIRST_DIRECTORIES.logDirectory(),
                         Zxid.NONE,
                         context.options(),
                         context.randomIds(),
                         context.metrics())
                 .close();
         EpochsFile.write(disk, Epochs.NONE);
-        FIRST_FOLDERS.write(disk);
+        FIRST_DIRECTORIES.write(disk);
     }
 
     /// Keeps the data in the directories `aside.*`, and turns the member into an empty one with a
@@ -313,9 +316,9 @@ final class StartupRecovery {
     private MemberIdentity resetMember(MemberIdentity was, String reason) throws IOException {
         distrust(disk, reason);
         AsideFiles.moveAll(disk);
-        disk.delete(CurrentFolders.FILE.name());
+        disk.delete(CurrentDirectories.FILE.name());
         disk.delete(EpochsFile.NAME);
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         MemberIdentity next =
                 was.withIncarnation(context.newIncarnation())
                         .withState(
@@ -324,7 +327,7 @@ final class StartupRecovery {
                                 was.voterIncarnations());
         IdentityFile.write(disk, next);
         disk.delete(DISTRUSTED);
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         createEmptyData();
         warnings.add(
                 reason

@@ -14,9 +14,9 @@ import dev.ensemble.server.store.log.LogReader;
 import dev.ensemble.server.store.log.LogSearch;
 import dev.ensemble.server.store.scrub.Scrub;
 import dev.ensemble.server.store.scrub.SmallFiles;
+import dev.ensemble.server.store.state.CheckpointEngine;
+import dev.ensemble.server.store.state.CheckpointStore;
 import dev.ensemble.server.store.state.SnapshotReceiver;
-import dev.ensemble.server.store.state.StateEngine;
-import dev.ensemble.server.store.state.StateStore;
 import dev.ensemble.server.store.versions.OldVersions;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
@@ -55,7 +55,7 @@ public final class Store implements AutoCloseable {
     private final SmallFiles disk;
     private final StoreOptions options;
     private final LogMetrics metrics;
-    private final StateStore stateStore;
+    private final CheckpointStore checkpointStore;
     private final DiskOperations diskOperations;
     private final AtomicLong flushedBytes;
     private final OldVersions oldVersions;
@@ -79,8 +79,8 @@ public final class Store implements AutoCloseable {
         this.disk = disk;
         this.options = options;
         this.metrics = metrics;
-        this.stateStore = opened.stateStore();
-        this.confirmedZxid = stateStore.storedZxid();
+        this.checkpointStore = opened.checkpointStore();
+        this.confirmedZxid = checkpointStore.storedZxid();
         this.recovered = opened.recovered();
         this.oldVersions =
                 new OldVersions(
@@ -93,7 +93,7 @@ public final class Store implements AutoCloseable {
                         disk,
                         options,
                         random,
-                        stateStore,
+                        checkpointStore,
                         new LearnerNeeds(oldVersions),
                         metrics,
                         opened.current(),
@@ -104,12 +104,12 @@ public final class Store implements AutoCloseable {
             found += entry.payload().bytes().length;
         }
         this.flushedBytes = new AtomicLong(-found);
-        stateStore.enableRepairs(new StateRepairs());
+        checkpointStore.enableRepairs(new StateRepairs());
         disk.rememberAll(Disk.ROOT);
-        disk.rememberAll(opened.current().logFolder());
+        disk.rememberAll(opened.current().logDirectory());
     }
 
-    private final class StateRepairs implements StateStore.Repairs {
+    private final class StateRepairs implements CheckpointStore.Repairs {
         @Override
         public long heapBytes() {
             // A snapshot may be received at the same time.
@@ -128,7 +128,7 @@ public final class Store implements AutoCloseable {
 
         @Override
         public void foundByFlush() {
-            suspectDamage();
+            requestScrub();
         }
     }
 
@@ -137,9 +137,9 @@ public final class Store implements AutoCloseable {
     private final class CheckpointVersions implements OldVersions.Checkpoint {
         @Override
         public long retainedBytes(Tree newest) {
-            return newest.zxid() <= stateZxid()
+            return newest.zxid() <= checkpointZxid()
                     ? 0
-                    : stateStore.retainedBytes(newest) + bytesSinceFlush();
+                    : checkpointStore.retainedBytes(newest) + bytesSinceFlush();
         }
 
         @Override
@@ -153,45 +153,45 @@ public final class Store implements AutoCloseable {
     ///
     /// @param hashKey for the trees of this process
     /// @throws StoreException if the directory belongs to another member, is in use, or needs an
-    ///     administrator's decision
-    public static Store open(Path folder, int myid, HashKey hashKey, StoreOptions options)
+    ///   administrator's decision
+    public static Store open(Path directory, int myid, HashKey hashKey, StoreOptions options)
             throws IOException {
-        return open(folder, myid, hashKey, options, null);
+        return open(directory, myid, hashKey, options, null);
     }
 
     /// Opens a data directory after a quorum-loss recovery.
     ///
     /// @param recovery the administrator's decision, carried out unless this directory already has;
-    ///     null if there was none
+    ///   null if there was none
     /// @throws StoreException also if this member was chosen to survive and its data is not what
-    ///     the administrator saw
+    ///   the administrator saw
     public static Store open(
-            Path folder,
+            Path directory,
             int myid,
             HashKey hashKey,
             StoreOptions options,
             @Nullable QuorumLossRecovery recovery)
             throws IOException {
-        return open(folder, folder, myid, hashKey, options, recovery);
+        return open(directory, directory, myid, hashKey, options, recovery);
     }
 
     /// Opens a data directory whose log is on another volume.
     ///
-    /// @param stateFolder directory for the checkpoint
-    /// @param logFolder directory for everything else
+    /// @param stateDirectory directory for the checkpoint
+    /// @param logDirectory directory for everything else
     /// @param recovery see the method above
     /// @throws StoreException also if the directories belong to different members
     public static Store open(
-            Path stateFolder,
-            Path logFolder,
+            Path stateDirectory,
+            Path logDirectory,
             int myid,
             HashKey hashKey,
             StoreOptions options,
             @Nullable QuorumLossRecovery recovery)
             throws IOException {
         return open(
-                stateFolder,
-                logFolder,
+                stateDirectory,
+                logDirectory,
                 myid,
                 hashKey,
                 options,
@@ -203,11 +203,11 @@ public final class Store implements AutoCloseable {
     /// Opens a data directory whose checkpoint this process has stored itself.
     ///
     /// @param known the tree of that checkpoint, which is not loaded again. Ignored if the
-    ///     directory contains another one
+    ///   directory contains another one
     /// @param wrapper wraps the disk, so that tests can slow it down
     public static Store open(
-            Path stateFolder,
-            Path logFolder,
+            Path stateDirectory,
+            Path logDirectory,
             int myid,
             HashKey hashKey,
             StoreOptions options,
@@ -215,7 +215,8 @@ public final class Store implements AutoCloseable {
             @Nullable Tree known,
             UnaryOperator<Disk> wrapper)
             throws IOException {
-        LockedVolumes volumes = LockedVolumes.lock(stateFolder, logFolder, options.trustEmptyLog());
+        LockedVolumes volumes =
+                LockedVolumes.lock(stateDirectory, logDirectory, options.trustEmptyLog());
         return open(
                 wrapper.apply(volumes.disk()),
                 volumes.stateOpener(),
@@ -229,7 +230,7 @@ public final class Store implements AutoCloseable {
 
     public static Store open(
             Disk disk,
-            StateEngine.Opener opener,
+            CheckpointEngine.Opener opener,
             int myid,
             HashKey hashKey,
             StoreOptions options,
@@ -240,7 +241,7 @@ public final class Store implements AutoCloseable {
 
     static Store open(
             Disk disk,
-            StateEngine.Opener opener,
+            CheckpointEngine.Opener opener,
             int myid,
             HashKey hashKey,
             StoreOptions options,
@@ -252,7 +253,7 @@ public final class Store implements AutoCloseable {
 
     private static Store open(
             Disk volumes,
-            StateEngine.Opener opener,
+            CheckpointEngine.Opener opener,
             int myid,
             HashKey hashKey,
             StoreOptions options,
@@ -334,7 +335,7 @@ public final class Store implements AutoCloseable {
     /// again.
     public void membersJoined() throws IOException {
         disk.delete(MirrorStore.AWAITS_MEMBERS.name());
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
     }
 
     /// Starts the log thread.
@@ -381,8 +382,8 @@ public final class Store implements AutoCloseable {
         return diskOperations;
     }
 
-    StateStore stateStore() {
-        return stateStore;
+    CheckpointStore checkpointStore() {
+        return checkpointStore;
     }
 
     /// Returns the zxid up to which the log is on disk. Any thread.
@@ -397,11 +398,11 @@ public final class Store implements AutoCloseable {
     /// @param committed a committed version of the tree
     /// @return the zxid of the checkpoint, read back from disk
     /// @throws IllegalArgumentException if the log on disk ends before this version (see
-    ///     [LogWriter#syncedZxid()])
+    ///   [LogWriter#syncedZxid()])
     /// @throws NoSpaceException if the disk is full. The flush can be retried, and the reserve is
-    ///     asked to free space for it
+    ///   asked to free space for it
     /// @throws dev.ensemble.server.store.disk.RepairPostponedException if the checkpoint is corrupt
-    ///     and cannot be replaced yet. The flush can be retried
+    ///   and cannot be replaced yet. The flush can be retried
     public long flush(Tree committed) throws IOException {
         if (committed.zxid() > diskOperations.syncedZxid()) {
             throw new IllegalArgumentException(
@@ -418,11 +419,11 @@ public final class Store implements AutoCloseable {
         long stored;
         runningFlushes.incrementAndGet();
         try {
-            if (committed.zxid() > stateStore.storedZxid()) {
-                stateStore.requireSpace(needed);
+            if (committed.zxid() > checkpointStore.storedZxid()) {
+                checkpointStore.requireSpace(needed);
             }
             stored =
-                    stateStore.flush(
+                    checkpointStore.flush(
                             committed, from -> undoFiles().record(from, committed.zxid(), needed));
             confirmedZxid = stored;
             flushedBytes.set(bytes);
@@ -457,7 +458,7 @@ public final class Store implements AutoCloseable {
     /// Returns the history up to the newest committed tree. A member may learn of a commit before
     /// its own disk has the entry, so this can wait for the log thread.
     public HistoryView openHistory() throws IOException {
-        Tree stored = stateStore.loadedTree();
+        Tree stored = checkpointStore.loadedTree();
         if (stored == null) {
             throw HistoryUnavailableException.temporary("this member is loading a snapshot");
         }
@@ -495,7 +496,7 @@ public final class Store implements AutoCloseable {
     }
 
     /// Requests a scrubbing pass, because a file could not be read. Any thread.
-    public void suspectDamage() {
+    public void requestScrub() {
         onSuspectedDamage.run();
     }
 
@@ -503,7 +504,7 @@ public final class Store implements AutoCloseable {
     void repairState() throws IOException {
         runningFlushes.incrementAndGet();
         try {
-            stateStore.repair();
+            checkpointStore.repair();
         } finally {
             runningFlushes.decrementAndGet();
         }
@@ -511,7 +512,7 @@ public final class Store implements AutoCloseable {
 
     /// Returns whether a corrupt checkpoint is being replaced. Any thread.
     public boolean isRepairingState() {
-        return stateStore.isCorrupt() && runningFlushes.get() > 0;
+        return checkpointStore.isCorrupt() && runningFlushes.get() > 0;
     }
 
     /// Runs a task on the log thread; on the caller's if that was not started.
@@ -521,8 +522,8 @@ public final class Store implements AutoCloseable {
     }
 
     /// Returns the zxid of the checkpoint. Any thread.
-    public long stateZxid() {
-        return stateStore.storedZxid();
+    public long checkpointZxid() {
+        return checkpointStore.storedZxid();
     }
 
     /// Returns the number of bytes written to the log since the last flush. Any thread.
@@ -540,7 +541,7 @@ public final class Store implements AutoCloseable {
                         oldVersions.freeBytes() / 8,
                         0,
                         Math.min(3 * least, MAX_BORROWED_BATCH_BYTES));
-        return stateStore.receive(
+        return checkpointStore.receive(
                 zxid,
                 new SnapshotReceiver.Limits(
                         least + borrowed, () -> oldVersions.freeBytes() - borrowed));
@@ -548,7 +549,7 @@ public final class Store implements AutoCloseable {
 
     /// Loads the tree of a snapshot that was installed without one; null if the store is closed.
     public @Nullable Tree loadInstalledSnapshot() throws IOException {
-        return stateStore.loadInstalled();
+        return checkpointStore.loadInstalled();
     }
 
     public OldVersions oldVersions() {
@@ -558,21 +559,21 @@ public final class Store implements AutoCloseable {
     /// Deletes a snapshot that is no longer needed, unless it is being installed. Waits for a
     /// running flush, so it must not be called on the peer thread.
     public void abandonSnapshot(SnapshotReceiver receiver) throws IOException {
-        stateStore.abandon(receiver);
+        checkpointStore.abandon(receiver);
     }
 
     /// Returns a reader of the log, for use by one thread.
     public LogReader openLogReader() {
-        return new LogReader(disk, diskOperations.logFolder());
+        return new LogReader(disk, diskOperations.logDirectory());
     }
 
     /// Returns transactions from the suspect files or from the log, see [LogSearch#after]. Any
     /// thread.
     public LogSearch.@Nullable Run searchLogs(long after, int bytes) throws IOException {
-        var folders = new ArrayList<>(SuspectFiles.logs(disk));
-        folders.add(diskOperations.logFolder());
-        for (String folder : folders) {
-            LogSearch.Run run = LogSearch.after(disk, folder, after, bytes);
+        var directories = new ArrayList<>(SuspectFiles.logs(disk));
+        directories.add(diskOperations.logDirectory());
+        for (String directory : directories) {
+            LogSearch.Run run = LogSearch.after(disk, directory, after, bytes);
             if (run != null) {
                 return run;
             }
@@ -614,7 +615,7 @@ public final class Store implements AutoCloseable {
             log.close();
         }
         try (disk;
-                stateStore;
+                checkpointStore;
                 diskOperations) {
             // Closed in reverse order: log, checkpoint, and finally the directory with its lock.
         }

@@ -10,7 +10,7 @@ import dev.ensemble.server.store.log.SegmentCheck;
 import dev.ensemble.server.store.scrub.Damage;
 import dev.ensemble.server.store.scrub.SmallFiles;
 import dev.ensemble.server.store.scrub.StoredPart;
-import dev.ensemble.server.store.state.StateStore;
+import dev.ensemble.server.store.state.CheckpointStore;
 import dev.ensemble.server.tree.Tree;
 
 import java.io.IOException;
@@ -72,7 +72,7 @@ final class StoredParts {
 
     private List<Damage> endMarkerDamage(DiskOperations operations, long synced)
             throws IOException {
-        String name = operations.logFolder() + "/" + EndMarker.NAME;
+        String name = operations.logDirectory() + "/" + EndMarker.NAME;
         String problem = Damage.problem(disk, () -> EndMarker.verify(disk, name, synced));
         return problem == null
                 ? List.of()
@@ -88,14 +88,14 @@ final class StoredParts {
     }
 
     private List<Damage> state(LongConsumer pace) throws IOException {
-        StateStore state = store.stateStore();
+        CheckpointStore state = store.checkpointStore();
         var found = new ArrayList<Damage>();
-        for (StateStore.Corruption repaired : state.takeRepairedByFlushes()) {
-            found.add(new Damage(repaired.folder(), repaired.problem(), () -> {}));
+        for (CheckpointStore.Corruption repaired : state.takeRepairedByFlushes()) {
+            found.add(new Damage(repaired.directory(), repaired.problem(), () -> {}));
         }
-        StateStore.Corruption corruption = state.verify(pace);
+        CheckpointStore.Corruption corruption = state.verify(pace);
         if (corruption != null) {
-            found.add(new Damage(corruption.folder(), corruption.problem(), store::repairState));
+            found.add(new Damage(corruption.directory(), corruption.problem(), store::repairState));
         }
         return found;
     }
@@ -107,7 +107,8 @@ final class StoredParts {
         for (SegmentCheck.Expected segment : before.segments()) {
             String problem =
                     Damage.problem(
-                            disk, () -> SegmentCheck.verify(disk, before.folder(), segment, pace));
+                            disk,
+                            () -> SegmentCheck.verify(disk, before.directory(), segment, pace));
             if (problem == null) {
                 continue;
             }
@@ -115,7 +116,7 @@ final class StoredParts {
             if (now.truncations() == before.truncations() && now.find(before, segment) != null) {
                 found.add(
                         new Damage(
-                                before.folder() + "/" + segment.name(),
+                                before.directory() + "/" + segment.name(),
                                 problem,
                                 () -> discardSegment(before, segment)));
             }
@@ -133,11 +134,11 @@ final class StoredParts {
         if (ended == null) {
             return;
         }
-        if (store.stateZxid() < ended.last()) {
+        if (store.checkpointZxid() < ended.last()) {
             storeCheckpoint(ended.last());
         }
-        long verified = store.stateZxid();
-        if (store.stateStore().verify(lastPace) != null) {
+        long verified = store.checkpointZxid();
+        if (store.checkpointStore().verify(lastPace) != null) {
             store.repairState();
         }
         while (store.onLogThread(operations -> operations.discardOldest(log, segment, verified))) {}

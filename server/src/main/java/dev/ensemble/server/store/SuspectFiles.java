@@ -1,7 +1,7 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.LogDamage;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 
@@ -39,7 +39,7 @@ final class SuspectFiles {
                     RECORD.number(values, EPOCH, 10),
                     RECORD.number(values, PROVEN, 16),
                     Boolean.parseBoolean(RECORD.text(values, OPEN_ENDED)));
-        } catch (DamagedException _) {
+        } catch (CorruptDataException _) {
             return LogDamage.unknown(currentEpoch);
         }
     }
@@ -65,12 +65,12 @@ final class SuspectFiles {
         for (String name : names(disk)) {
             disk.delete(name);
         }
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         deleteRecord(disk);
     }
 
     static void deleteRecord(Disk disk) throws IOException {
         disk.delete(RECORD.name());
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
     }
 }

@@ -3,7 +3,7 @@ package dev.ensemble.server.store;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
-import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.CurrentDirectories;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,10 +42,10 @@ final class TwoVolumes implements Disk {
     /// Returns one disk for both volumes.
     ///
     /// @param trustEmptyLog whether an empty log volume beside a checkpoint means that the log was
-    ///     lost
+    ///   lost
     /// @throws StoreException if the volumes do not belong together
     static TwoVolumes of(Disk log, Disk state, boolean trustEmptyLog) throws IOException {
-        if (state.exists(CurrentFolders.FILE.name()) || state.exists(IDENTITY)) {
+        if (state.exists(CurrentDirectories.FILE.name()) || state.exists(IDENTITY)) {
             throw new StoreException(
                     "dataDir still contains a log from before dataLogDir was set:"
                             + " move everything except the directories state.* from"
@@ -59,7 +59,7 @@ final class TwoVolumes implements Disk {
             }
             copyIdentity(log, state);
             log.delete(RESTORING);
-            log.syncFolder(ROOT);
+            log.syncDirectory(ROOT);
         }
         if (state.exists(COPY)) {
             if (trustEmptyLog && isEmpty(log)) {
@@ -109,7 +109,7 @@ final class TwoVolumes implements Disk {
     }
 
     private static boolean holdsState(Disk state) throws IOException {
-        return state.list(ROOT).stream().anyMatch(CurrentFolders::isData);
+        return state.list(ROOT).stream().anyMatch(CurrentDirectories::isData);
     }
 
     private static void check(
@@ -142,9 +142,9 @@ final class TwoVolumes implements Disk {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
-        if (!folder.equals(ROOT)) {
-            return of(folder).list(folder);
+    public List<String> list(String directory) throws IOException {
+        if (!directory.equals(ROOT)) {
+            return of(directory).list(directory);
         }
         var all = new ArrayList<>(log.list(ROOT));
         state.list(ROOT).stream().filter(TwoVolumes::isState).forEach(all::add);
@@ -157,8 +157,8 @@ final class TwoVolumes implements Disk {
     }
 
     @Override
-    public void makeFolder(String name) throws IOException {
-        of(name).makeFolder(name);
+    public void makeDirectory(String name) throws IOException {
+        of(name).makeDirectory(name);
     }
 
     @Override
@@ -185,7 +185,7 @@ final class TwoVolumes implements Disk {
     public void rename(String from, String to) throws IOException {
         of(from).rename(from, to);
         if (to.equals(IDENTITY)) {
-            log.syncFolder(ROOT);
+            log.syncDirectory(ROOT);
             copyIdentity(log, state);
         }
     }
@@ -215,10 +215,10 @@ final class TwoVolumes implements Disk {
     }
 
     @Override
-    public void syncFolder(String name) throws IOException {
-        of(name).syncFolder(name);
+    public void syncDirectory(String name) throws IOException {
+        of(name).syncDirectory(name);
         if (name.equals(ROOT)) {
-            state.syncFolder(ROOT);
+            state.syncDirectory(ROOT);
         }
     }
 
@@ -233,10 +233,10 @@ final class TwoVolumes implements Disk {
     }
 
     @Override
-    public long freeBytes(String folder) throws IOException {
-        return folder.equals(ROOT)
+    public long freeBytes(String directory) throws IOException {
+        return directory.equals(ROOT)
                 ? Math.min(log.freeBytes(ROOT), state.freeBytes(ROOT))
-                : of(folder).freeBytes(folder);
+                : of(directory).freeBytes(directory);
     }
 
     @Override

@@ -71,9 +71,9 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
             return connected;
         }
         SSLSocket socket = tls.dialing(connected);
-        String refusal = refusal(socket.getSession(), claim, true);
-        if (refusal != null) {
-            throw new IOException(refusal);
+        String rejection = rejection(socket.getSession(), claim, true);
+        if (rejection != null) {
+            throw new IOException(rejection);
         }
         return socket;
     }
@@ -83,7 +83,7 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
     /// @param session null for plaintext
     /// @param dialed whether this member opened the connection
     /// @return the reason to reject the connection; null to accept it
-    public @Nullable String refusal(
+    public @Nullable String rejection(
             @Nullable SSLSession session, ExpectedPeer claim, boolean dialed) {
         if (tls == null || session == null) {
             return null;

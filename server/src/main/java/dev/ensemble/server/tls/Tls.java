@@ -134,7 +134,7 @@ public final class Tls {
     /// progress.
     ///
     /// @param channel its handshake counts as in progress until it completes or the channel is
-    ///     closed
+    ///   closed
     public @Nullable SslHandler accepting(Channel channel) {
         int now = handshakes.incrementAndGet();
         if (settings.maxHandshakes() > 0 && now > settings.maxHandshakes()) {

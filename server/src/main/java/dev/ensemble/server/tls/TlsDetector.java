@@ -37,7 +37,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
         timeout =
                 context.executor()
                         .schedule(
-                                () -> refuse(context, new Rejected(reason, 0)),
+                                () -> reject(context, new Rejected(reason, 0)),
                                 limit,
                                 TimeUnit.MILLISECONDS);
         context.fireChannelActive();
@@ -55,7 +55,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
             if (handler == null) {
                 in.release();
                 int limit = tls.settings().maxHandshakes();
-                refuse(context, new Rejected("too many concurrent TLS handshakes", limit));
+                reject(context, new Rejected("too many concurrent TLS handshakes", limit));
                 return;
             }
             context.pipeline().addAfter(context.name(), null, handler);
@@ -64,8 +64,8 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
         context.pipeline().remove(this);
     }
 
-    private static void refuse(ChannelHandlerContext context, Rejected refused) {
-        context.fireUserEventTriggered(refused);
+    private static void reject(ChannelHandlerContext context, Rejected rejected) {
+        context.fireUserEventTriggered(rejected);
         var _ = context.close();
     }
 

@@ -111,7 +111,7 @@ final class Migrate implements Callable<Integer> {
                             + " such as --stop 'systemctl disable --now zookeeper'");
         }
         HostCheck checked = HostCheck.run(file, options, jvmOptions);
-        Serve.endWithAnyThread();
+        Serve.haltOnUncaughtException();
         ServerNode member = Migration.run(checked, options, stop, ignoreDigest);
         return Serve.run(() -> member);
     }

@@ -194,7 +194,7 @@ final class Mirror implements Runnable {
                 Config config, List<MirrorSource> sources, MirrorCredentials credentials)
                 throws StartFailure, IOException {
             MirrorNode node = MirrorNode.start(config, sources, credentials);
-            Serve.endWithAnyThread();
+            Serve.haltOnUncaughtException();
             var stop = new Thread(() -> stop(node), "stop");
             Runtime.getRuntime().addShutdownHook(stop);
             ExitCode code = node.ended().join();
@@ -425,7 +425,7 @@ final class Mirror implements Runnable {
     }
 
     /// @param stillRunning receives the response while the ZooKeeper servers are still running:
-    ///     what to do next
+    ///   what to do next
     private static int ask(
             Path config,
             String method,

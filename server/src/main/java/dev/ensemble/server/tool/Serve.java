@@ -229,7 +229,7 @@ final class Serve implements Callable<Integer> {
             System.err.println(e.getMessage());
             return e.code().number();
         }
-        endWithAnyThread();
+        haltOnUncaughtException();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
         ExitCode code = awaitEnd(node);
         // Halt: an orderly exit might wait for the part that has failed.
@@ -253,7 +253,7 @@ final class Serve implements Callable<Integer> {
     }
 
     /// Halts the process as soon as any thread fails, since it would look alive without working.
-    static void endWithAnyThread() {
+    static void haltOnUncaughtException() {
         Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> {
             try {
                 BackgroundLog.writeAll();

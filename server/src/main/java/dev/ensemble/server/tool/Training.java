@@ -40,21 +40,21 @@ public final class Training {
     private static final int MULTI_PARTS = 2000;
     private static final int SESSION_MILLIS = 30_000;
 
-    private final Path folder;
+    private final Path directory;
     private final int[] clientPorts = new int[MEMBERS];
     private final List<ServerNode> nodes = new ArrayList<>();
 
-    private Training(Path folder) {
-        this.folder = folder;
+    private Training(Path directory) {
+        this.directory = directory;
     }
 
     /// Exits with 0 after a complete run.
     public static void main(String[] args) throws Exception {
-        Path folder = Files.createTempDirectory("ensemble-training");
+        Path directory = Files.createTempDirectory("ensemble-training");
         try {
-            new Training(folder).run();
+            new Training(directory).run();
         } finally {
-            delete(folder);
+            delete(directory);
         }
         System.exit(0); // Client threads may still be running.
     }
@@ -99,7 +99,7 @@ public final class Training {
             Files.writeString(
                     file(i + 1),
                     "dataDir="
-                            + folder.resolve("data" + (i + 1))
+                            + directory.resolve("data" + (i + 1))
                             + "\nclientPort="
                             + clientPorts[i]
                             + "\nclientPortAddress=127.0.0.1\nmaxClientCnxns=0\n"
@@ -117,7 +117,7 @@ public final class Training {
     }
 
     private Path file(int id) {
-        return folder.resolve("zoo" + id + ".cfg");
+        return directory.resolve("zoo" + id + ".cfg");
     }
 
     private ServerNode start(int id) throws Exception {
@@ -204,8 +204,8 @@ public final class Training {
         }
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

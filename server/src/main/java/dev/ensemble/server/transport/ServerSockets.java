@@ -76,7 +76,7 @@ public final class ServerSockets {
     ///
     /// @param wanted port 0 for any free port
     /// @throws IOException if a port is in use, or this host has none of the addresses; the old
-    ///     addresses are then restored
+    ///   addresses are then restored
     public synchronized void listen(List<InetSocketAddress> wanted) throws IOException {
         var closed = new ArrayList<InetSocketAddress>();
         var opened = new ArrayList<InetSocketAddress>();

@@ -6,6 +6,6 @@ interface NameHash {
     /// Returns the hash of `name[from, to)`.
     ///
     /// @param round selects one of several independent functions, from 0. Round 1 separates names
-    ///     that collide in round 0, and so on
+    ///   that collide in round 0, and so on
     long of(byte[] name, int from, int to, int round);
 }

@@ -145,7 +145,7 @@ public final class Tree implements StateSource {
     /// Returns the next version of the tree, with the events and the result of the transaction.
     ///
     /// @throws IllegalStateException if the transaction cannot be applied to this version: it was
-    ///     prepared for another one, so the member's own state is wrong
+    ///   prepared for another one, so the member's own state is wrong
     public AppliedTxn apply(long zxid, TxnHeader header, Txn txn) {
         return new TxnApplier(new TreeEditor(this), zxid, header).apply(txn);
     }
@@ -501,7 +501,7 @@ public final class Tree implements StateSource {
         /// each transaction, which speeds up startup.
         ///
         /// @throws IllegalStateException if the transaction cannot be applied to the tree. The
-        ///     loader must not be used after that
+        ///   loader must not be used after that
         public void apply(long at, TxnHeader header, Txn txn) {
             new TxnApplier(editor, at, header).perform(txn);
             zxid = at;

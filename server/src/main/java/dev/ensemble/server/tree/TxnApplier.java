@@ -79,8 +79,8 @@ final class TxnApplier {
                 parts.forEach(part -> results.add(performPart(part)));
                 yield new TxnResult.Multi(List.copyOf(results));
             }
-            case Txn.Refused(Code code) -> new TxnResult.Failed(code);
-            case Txn.RefusedMulti(List<Code> codes) -> new TxnResult.FailedMulti(codes);
+            case Txn.Rejected(Code code) -> new TxnResult.Failed(code);
+            case Txn.RejectedMulti(List<Code> codes) -> new TxnResult.FailedMulti(codes);
             case Txn.CreateSession(int timeoutMillis, byte[] password) -> {
                 boolean wasLocal = Session.isLocal(header.session());
                 long id = wasLocal ? header.session() : Session.id(header.origin(), zxid);

@@ -12,7 +12,7 @@ public final class Handshake {
     /// @param session 0 for a new session
     /// @param password empty if the client sent null
     /// @param hasReadOnly whether the client sends the read-only flag and expects it in the
-    ///     response. Clients up to ZooKeeper 3.3 do neither
+    ///   response. Clients up to ZooKeeper 3.3 do neither
     public record ConnectRequest(
             long lastZxidSeen,
             int timeoutMillis,
@@ -22,12 +22,12 @@ public final class Handshake {
             boolean hasReadOnly) {}
 
     /// @param timeoutMillis negotiated session timeout; 0, like `session`, if the session is
-    ///     rejected
+    ///   rejected
     /// @param password 16 bytes
     public record ConnectResponse(
             int timeoutMillis, long session, byte[] password, boolean readOnly) {
         /// Unknown session or wrong password.
-        public static final ConnectResponse REFUSED =
+        public static final ConnectResponse REJECTED =
                 new ConnectResponse(0, 0, new byte[Session.PASSWORD_BYTES], false);
     }
 

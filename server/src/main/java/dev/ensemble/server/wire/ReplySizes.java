@@ -25,7 +25,7 @@ public final class ReplySizes {
     /// Returns the length of the frame of a reply.
     ///
     /// @param max measuring stops once the length exceeds this, and the result is then only known
-    ///     to be larger
+    ///   to be larger
     public static long ofReply(Reply reply, long max) {
         return HEADER_BYTES + (reply instanceof Reply.Failed ? 0 : ofBody(reply, max));
     }

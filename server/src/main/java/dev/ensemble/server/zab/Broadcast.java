@@ -14,7 +14,7 @@ import java.util.Map;
 final class Broadcast {
     private final PeerState state;
     private final Map<Integer, Learner> learners;
-    private final Synchronisation synchronisation;
+    private final Synchronization synchronization;
     private final long epoch;
     private Acks.Ack ownAck;
 
@@ -25,11 +25,11 @@ final class Broadcast {
     Broadcast(
             PeerState state,
             Map<Integer, Learner> learners,
-            Synchronisation synchronisation,
+            Synchronization synchronization,
             long epoch) {
         this.state = state;
         this.learners = learners;
-        this.synchronisation = synchronisation;
+        this.synchronization = synchronization;
         this.epoch = epoch;
         this.ownAck = new Acks.Fixed(state.identity.incarnation(), Zxid.of(epoch, 0));
     }
@@ -57,7 +57,7 @@ final class Broadcast {
         var proposal = new Message.Proposal(zxid, payload);
         for (Learner learner : learners.values()) {
             if (learner.isInBroadcast()) {
-                synchronisation.propose(learner, previous, proposal);
+                synchronization.propose(learner, previous, proposal);
             }
         }
     }

@@ -15,8 +15,8 @@ public sealed interface Effect {
     /// next link is up.
     ///
     /// @param urgent whether it may overtake queued messages that are not urgent. Only heartbeats,
-    ///     acks and session reports are urgent, and only between members that are in sync:
-    ///     synchronization depends on the order of all messages
+    ///   acks and session reports are urgent, and only between members that are in sync:
+    ///   synchronization depends on the order of all messages
     record Send(int to, long epoch, Message message, boolean urgent) implements External {}
 
     /// Submit a write to the log thread.
@@ -60,7 +60,7 @@ public sealed interface Effect {
     /// This member's log holds the leader's whole initial history, so clients may be served.
     ///
     /// @param bySnapshot true if a snapshot was installed: the individual changes before it are
-    ///     unknown
+    ///   unknown
     record InSync(boolean bySnapshot) implements Internal {}
 
     /// A quorum has answered the heartbeat with this number or a later one, which proves that this
@@ -68,7 +68,7 @@ public sealed interface Effect {
     record QuorumConfirmed(long heartbeat) implements Internal {}
 
     /// The requested leadership transfer failed, and this member remains leader.
-    record HandOverFailed(int successor) implements Internal {}
+    record TransferFailed(int successor) implements Internal {}
 
     /// A message for the layer above (`member.Member`), from this member's leader or one of its
     /// learners. It belongs to the current epoch: stale messages have already been dropped.

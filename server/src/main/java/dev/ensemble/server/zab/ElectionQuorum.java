@@ -88,7 +88,7 @@ final class ElectionQuorum {
     }
 
     /// Returns whether the quorum is reached only because all voters have been heard.
-    boolean passesOverUnreadableEnds() {
+    boolean ignoresUnreadableEnds() {
         return !state.isQuorum(certain) && isReachedByAllVoters();
     }
 

@@ -29,8 +29,8 @@ final class Establishment {
     private final PeerState state;
     private final EnsembleBootstrap bootstrap;
     private final Map<Integer, Learner> learners;
-    private final Synchronisation synchronisation;
-    private final boolean byHandOver;
+    private final Synchronization synchronization;
+    private final boolean byTransfer;
     private final Runnable onEstablished;
     private Phase phase = Phase.DISCOVERY;
 
@@ -50,18 +50,18 @@ final class Establishment {
 
     /// @param learners a live view of the leader's learners
     /// @param onEstablished runs once a quorum has acked NEWLEADER, before the learners are
-    ///     notified
+    ///   notified
     Establishment(
             Peer peer,
             Map<Integer, Learner> learners,
-            Synchronisation synchronisation,
-            boolean byHandOver,
+            Synchronization synchronization,
+            boolean byTransfer,
             Runnable onEstablished) {
         this.state = peer.state;
         this.bootstrap = peer.bootstrap;
         this.learners = learners;
-        this.synchronisation = synchronisation;
-        this.byHandOver = byHandOver;
+        this.synchronization = synchronization;
+        this.byTransfer = byTransfer;
         this.onEstablished = onEstablished;
         this.phaseDiskOpId = state.lastDiskOpId();
     }
@@ -214,7 +214,7 @@ final class Establishment {
             beginInitialSync(learner);
             tryEstablish();
         } else if (phase == Phase.DONE) {
-            synchronisation.begin(learner);
+            synchronization.begin(learner);
         }
         return null;
     }
@@ -240,7 +240,7 @@ final class Establishment {
         if (!promised.isReached()) {
             return;
         }
-        if (promised.passesOverUnreadableEnds()) {
+        if (promised.ignoresUnreadableEnds()) {
             state.warn(
                     "the end of some log is unreadable, and no voter has anything after "
                             + Zxid.text(state.history.lastZxid())
@@ -260,7 +260,7 @@ final class Establishment {
     /// Synchronizes a learner of a leader that is not established yet. If the learner has nothing
     /// to store, its ACKEPOCH counts as the ack of NEWLEADER too.
     private void beginInitialSync(Learner learner) {
-        synchronisation.begin(learner);
+        synchronization.begin(learner);
         if (learner.stage == Learner.Stage.SYNCING && hasInitialHistory(learner)) {
             markInSync(learner);
         }
@@ -270,7 +270,7 @@ final class Establishment {
     /// exactly this log on disk. A learner does that after a leadership transfer, see
     /// [Following#promiseEarly].
     private boolean hasInitialHistory(Learner learner) {
-        return byHandOver
+        return byTransfer
                 && learner.position.promised()
                 && learner.position.currentEpoch() == epoch
                 && learner.position.lastZxid() == state.history.lastZxid()

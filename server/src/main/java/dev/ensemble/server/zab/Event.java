@@ -31,7 +31,7 @@ public sealed interface Event {
     /// Result of [Effect.ReadLog].
     ///
     /// @param entries contiguous, the first one directly after `afterZxid`; empty if the log does
-    ///     not reach back that far, or if a snapshot is cheaper
+    ///   not reach back that far, or if a snapshot is cheaper
     record LogRead(int learner, long epoch, long afterZxid, List<RecentLog.Entry> entries)
             implements Event {}
 

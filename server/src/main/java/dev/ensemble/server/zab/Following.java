@@ -51,9 +51,9 @@ final class Following implements Role {
         ELECTION,
         /// The previous leader named it as successor. The successor may not know that yet, so it
         /// may still report that it follows the previous leader.
-        HAND_OVER,
+        TRANSFER,
         /// The same, and this log holds the whole previous epoch, which is committed and closed.
-        HAND_OVER_WITH_FINAL_LOG
+        TRANSFER_WITH_FINAL_LOG
     }
 
     private final PeerState state;
@@ -367,14 +367,14 @@ final class Following implements Role {
             return;
         }
         // A member with a full or slow disk must not look newer than the others in an election.
-        boolean isSynchronised =
-                origin == Origin.HAND_OVER_WITH_FINAL_LOG
+        boolean isSynchronized =
+                origin == Origin.TRANSFER_WITH_FINAL_LOG
                         && !state.diskFull
                         && state.fellBehindReason == null;
         phase = Phase.PROMISING_EARLY;
         state.promisedTo = leader;
         awaitedDiskOpId =
-                isSynchronised
+                isSynchronized
                         ? state.storeEpochs(earlyEpoch, earlyEpoch)
                         : state.storeAcceptedEpoch(earlyEpoch);
     }
@@ -501,12 +501,12 @@ final class Following implements Role {
             case Message.Ping ping -> {
                 return onPing(ping);
             }
-            case Message.HandOver(int successor, long lastZxid) -> {
-                return peer.onHandOver(
+            case Message.TransferLeadership(int successor, long lastZxid) -> {
+                return peer.onTransfer(
                         successor,
                         isInSync() && lastZxid != 0 && lastZxid == state.history.lastZxid());
             }
-            case Message.ConnectRefused _, Message.SyncReply _, Message.TreeDigest _
+            case Message.ConnectRejected _, Message.SyncReply _, Message.TreeDigest _
                     when isInSync() ->
                     state.out.accept(new Effect.ForMember(leader, incarnation, message));
             // Messages of a phase that is over, or that a learner never gets, are ignored.
@@ -529,7 +529,7 @@ final class Following implements Role {
                     Message.Rejected _,
                     Message.Forward _,
                     Message.ForwardConnect _,
-                    Message.ConnectRefused _,
+                    Message.ConnectRejected _,
                     Message.SyncRequest _,
                     Message.SyncReply _,
                     Message.TreeDigest _,

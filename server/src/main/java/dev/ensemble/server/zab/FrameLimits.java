@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// @param maxSentBytes largest frame that this member builds for a client's request
 /// @param maxUndeclaredBytes largest frame for a member that does not report its limit
 /// @param sendWindowBytes how much may be in flight to the disk of one learner, or to this member's
-///     own disk
+///   own disk
 /// @param allWindowsBytes limit for the windows of all learners together, since each link queues
-///     its own copy
+///   its own copy
 public record FrameLimits(
         int maxSentBytes, int maxUndeclaredBytes, long sendWindowBytes, long allWindowsBytes) {
     /// Largest frame that every member of this release accepts.

@@ -8,8 +8,8 @@ import java.util.Map;
 /// nothing while it exists.
 ///
 /// Example: member 1 transfers leadership to member 2. It waits until all its proposals are
-/// committed and member 2 has acked each of them. Then it sends `HandOver` to members 2 and 3.
-/// Member 2 leads as if it had been elected, and members 1 and 3 follow it.
+/// committed and member 2 has acked each of them. Then it sends `TransferLeadership` to members 2
+/// and 3. Member 2 leads as if it had been elected, and members 1 and 3 follow it.
 final class LeadershipTransfer {
     /// Base timeout for each step of a transfer, before round trips and sync times are added.
     static final long TIMEOUT_NANOS = 250_000_000;
@@ -18,7 +18,7 @@ final class LeadershipTransfer {
         WAITING,
         /// The successor is gone or too slow, so this member remains leader.
         FAILED,
-        /// `HandOver` is sent, and this leadership is over.
+        /// `TransferLeadership` is sent, and this leadership is over.
         DONE
     }
 
@@ -62,7 +62,7 @@ final class LeadershipTransfer {
         }
         for (Learner learner : learners.values()) {
             if (learner.stage != Learner.Stage.CONNECTED) {
-                state.send(learner.id, epoch, new Message.HandOver(successor, last));
+                state.send(learner.id, epoch, new Message.TransferLeadership(successor, last));
             }
         }
         return Outcome.DONE;

@@ -15,17 +15,17 @@ import java.util.TreeSet;
 /// and decides when the leadership ends.
 ///
 /// [Establishment] runs discovery and synchronization, and [Broadcast] exists once they are
-/// complete. [Learner] holds the state of one learner, [Synchronisation] sends it what it lacks,
+/// complete. [Learner] holds the state of one learner, [Synchronization] sends it what it lacks,
 /// and [VoterStatus] answers questions about the voters.
 final class Leading implements Role {
     private final PeerState state;
     private final Peer peer;
-    private final boolean byHandOver;
+    private final boolean byTransfer;
     private final Map<Integer, Learner> learners = new TreeMap<>();
     private final FullDisks fullDisks = new FullDisks();
     private final LeaderHealth health;
     private final VoterStatus voterStatus;
-    private final Synchronisation synchronisation;
+    private final Synchronization synchronization;
     private final QuorumChecks quorumChecks;
     private final Establishment establishment;
     private @Nullable Broadcast broadcast;
@@ -38,20 +38,20 @@ final class Leading implements Role {
 
     /// @param establishDeadlineNanos monotonic time by which a quorum must be in sync with this
     ///   leader
-    Leading(Peer peer, boolean byHandOver, long establishDeadlineNanos) {
+    Leading(Peer peer, boolean byTransfer, long establishDeadlineNanos) {
         this.peer = peer;
         this.state = peer.state;
-        this.byHandOver = byHandOver;
+        this.byTransfer = byTransfer;
         this.establishDeadlineNanos = establishDeadlineNanos;
         this.quorumHeardNanos = state.nowNanos;
         this.health = new LeaderHealth(state, learners);
         this.voterStatus =
                 new VoterStatus(state, learners, health, this::isEstablished, this::epoch);
-        this.synchronisation = new Synchronisation(state, this::epoch, this::ping);
+        this.synchronization = new Synchronization(state, this::epoch, this::ping);
         this.quorumChecks = new QuorumChecks(state, learners);
         this.establishment =
                 new Establishment(
-                        peer, learners, synchronisation, byHandOver, this::beginBroadcast);
+                        peer, learners, synchronization, byTransfer, this::beginBroadcast);
     }
 
     Role begin() {
@@ -65,7 +65,7 @@ final class Leading implements Role {
     }
 
     private void beginBroadcast() {
-        broadcast = new Broadcast(state, learners, synchronisation, epoch());
+        broadcast = new Broadcast(state, learners, synchronization, epoch());
         quorumHeardNanos = state.nowNanos;
         state.broadcast(notification());
     }
@@ -93,7 +93,7 @@ final class Leading implements Role {
         return broadcast != null && !broadcast.isExhausted();
     }
 
-    boolean isHandingOver() {
+    boolean isTransferring() {
         return transfer() != null;
     }
 
@@ -117,7 +117,7 @@ final class Leading implements Role {
     @Override
     public Role step(Event event) {
         Role next = stepAsLeader(event);
-        return next == this ? tryFinishHandOver() : next;
+        return next == this ? tryFinishTransfer() : next;
     }
 
     private Role stepAsLeader(Event event) {
@@ -222,11 +222,11 @@ final class Leading implements Role {
                     Message.UpToDate _,
                     Message.Ack _,
                     Message.Ping _,
-                    Message.HandOver _,
+                    Message.TransferLeadership _,
                     Message.Rejected _,
                     Message.Forward _,
                     Message.ForwardConnect _,
-                    Message.ConnectRefused _,
+                    Message.ConnectRejected _,
                     Message.SyncRequest _,
                     Message.SyncReply _,
                     Message.TreeDigest _,
@@ -242,14 +242,14 @@ final class Leading implements Role {
             if (broadcast != null) {
                 broadcast.tryCommit();
             }
-            synchronisation.onAck(learner, zxid);
+            synchronization.onAck(learner, zxid);
         }
     }
 
     private void onPong(Learner learner, Message.Pong pong) {
         learner.isDiskFull = pong.diskFull();
         learner.answeredHeartbeat = Math.max(learner.answeredHeartbeat, pong.heartbeat());
-        synchronisation.sendMore(learner);
+        synchronization.sendMore(learner);
         tryConfirmQuorum();
         if (pong.sentNanos() != 0 && learner.isInSync() && isEstablished()) {
             learner.sentNanos.add(quorumChecks.heartbeat() + 1, pong.sentNanos());
@@ -258,7 +258,7 @@ final class Leading implements Role {
 
     private void onLogRead(int id, long after, List<RecentLog.Entry> entries) {
         Learner learner = learners.get(id);
-        if (learner != null && !synchronisation.onLogRead(learner, after, entries)) {
+        if (learner != null && !synchronization.onLogRead(learner, after, entries)) {
             // The learner connects again, and gets a snapshot or a later part of the log.
             learners.remove(id);
             state.out.accept(
@@ -270,7 +270,7 @@ final class Leading implements Role {
     /// Begins a leadership transfer (safety rule 5): from here on nothing is proposed.
     ///
     /// @param to myid of the successor, a voter that is in sync
-    void beginHandOver(int to) {
+    void beginTransfer(int to) {
         Objects.requireNonNull(broadcast)
                 .setTransfer(new LeadershipTransfer(state, learners, voterStatus, epoch(), to));
     }
@@ -278,7 +278,7 @@ final class Leading implements Role {
     /// Ends this leadership in favor of the successor once the transfer is complete.
     ///
     /// @return the next role
-    Role tryFinishHandOver() {
+    Role tryFinishTransfer() {
         LeadershipTransfer current = transfer();
         if (current == null) {
             return this;
@@ -288,7 +288,7 @@ final class Leading implements Role {
             case DONE -> peer.followSuccessor(current.successor, true);
             case FAILED -> {
                 Objects.requireNonNull(broadcast).setTransfer(null);
-                state.out.accept(new Effect.HandOverFailed(current.successor));
+                state.out.accept(new Effect.TransferFailed(current.successor));
                 yield this;
             }
         };
@@ -420,7 +420,7 @@ final class Leading implements Role {
         }
         // After a transfer each learner first finishes its writes of the previous epoch.
         long limitNanos =
-                byHandOver && broadcast == null
+                byTransfer && broadcast == null
                         ? state.progress.stallLimitNanos()
                         : state.silenceLimitNanos;
         return state.nowNanos - quorumHeardNanos > limitNanos;
@@ -432,18 +432,18 @@ final class Leading implements Role {
     /// @return false if no transfer is in progress, so that this leader must step down
     private boolean tryToResign(String reason) {
         state.fellBehindReason = reason;
-        if (mayHandOver() && !hasTriedToResign) {
+        if (mayTransfer() && !hasTriedToResign) {
             hasTriedToResign = true;
             Integer to = voterStatus.successors().best(state.configuration().voters());
             if (to != null) {
                 state.warn("transferring leadership to member " + to + ": " + reason);
-                beginHandOver(to);
+                beginTransfer(to);
             }
         }
-        return isHandingOver();
+        return isTransferring();
     }
 
-    private boolean mayHandOver() {
+    private boolean mayTransfer() {
         return nextZxid() != 0
                 && !state.isConfigurationPending()
                 && state.configuration().version() != 0;
@@ -451,14 +451,14 @@ final class Leading implements Role {
 
     /// Transfers leadership if more members could follow another voter (safety rule 23).
     private void moveToBetterLeader() {
-        Integer better = mayHandOver() ? voterStatus.successors().better() : null;
+        Integer better = mayTransfer() ? voterStatus.successors().better() : null;
         long waitNanos = state.reachability.lastingNanos();
         if (peer.placement.isDue(epoch(), better, waitNanos, state.runNanos()) && better != null) {
             state.warn(
                     "transferring leadership to member "
                             + better
                             + ", which reaches more members than this one");
-            beginHandOver(better);
+            beginTransfer(better);
         }
     }
 

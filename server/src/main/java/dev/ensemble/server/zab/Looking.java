@@ -236,8 +236,7 @@ final class Looking implements Role {
                     yield this;
                 }
                 if (state.learnCommitted(notification.committed())) {
-                    Role next =
-                            begin(); // the voters may have changed, and may include this member
+                    Role next = begin(); // the voters may have changed, and may include this member
                     if (next != this) {
                         yield next;
                     }
@@ -245,7 +244,7 @@ final class Looking implements Role {
                 if (notification.state() != Message.State.LOOKING) {
                     yield onLeaderNotification(from, notification);
                 }
-                yield isDisowned(from, notification)
+                yield hasCandidateWithdrawn(from, notification)
                         ? begin()
                         : onVote(from, new PeerState.ReceivedVote(incarnation, notification));
             }
@@ -284,7 +283,7 @@ final class Looking implements Role {
 
     /// Returns whether this member's candidate reports that it is not standing for election with
     /// that log.
-    private boolean isDisowned(int from, Message.Notification notification) {
+    private boolean hasCandidateWithdrawn(int from, Message.Notification notification) {
         return from == currentVote.leader()
                 && notification.round() == state.electionRound
                 && voteIn(notification).compareTo(currentVote) < 0;

@@ -34,11 +34,11 @@ public sealed interface Message {
     /// @param leader myid of the proposed or actual leader; 0 for none
     /// @param zxid log end of that leader
     /// @param peerEpoch current epoch of a proposed or PREPARING leader; otherwise the epoch of the
-    ///     leadership
+    ///   leadership
     /// @param round election round of the sender
     /// @param diskState state of the sender's disk, which can change while a link is up
     /// @param founders disks that formed the ensemble, as far as the sender knows them:
-    ///     incarnations by myid
+    ///   incarnations by myid
     /// @param committed commit point of the sender's log
     /// @param repair null unless the sender is looking and knows of a damaged log
     /// @param reach null from earlier releases
@@ -143,18 +143,18 @@ public sealed interface Message {
     /// Leader to learner: the new epoch, which the envelope carries, and the ensemble to join.
     ///
     /// @param attempt echoes the number of the [FollowerInfo]. The learner may have abandoned that
-    ///     attempt and sent another one over the same link; a reply to the old one would refer to a
-    ///     log that has changed since
+    ///   attempt and sent another one over the same link; a reply to the old one would refer to a
+    ///   log that has changed since
     record LeaderInfo(String ensembleId, long attempt) implements Message {}
 
     /// Learner to leader: the promise of the new epoch, which is on disk, and the state of the
     /// learner's log, from which the leader determines how to synchronize.
     ///
     /// @param promised false if the learner had promised this epoch to another leader: it may
-    ///     synchronize, but its promise does not count
+    ///   synchronize, but its promise does not count
     /// @param lastZxid log end
     /// @param epochEnds last zxid of each of the newest [#MAX_EPOCH_ENDS] epochs in the log,
-    ///     ascending. The lowest may be that of the checkpoint, which the log follows
+    ///   ascending. The lowest may be that of the checkpoint, which the log follows
     /// @param damage what the learner may have acknowledged beyond its log; null if nothing
     record AckEpoch(
             boolean promised,
@@ -204,15 +204,14 @@ public sealed interface Message {
     /// Leader to learner: heartbeat.
     ///
     /// @param heartbeat number of the heartbeat. A reply with it proves the leadership for all
-    ///     requests that arrived before the heartbeat was sent
+    ///   requests that arrived before the heartbeat was sent
     /// @param safeToStop whether the receiver may stop without endangering the quorum
     /// @param reasonsNotToStop why the receiver should not stop; empty if it may
     /// @param pause whether the receiver must accept no entries, since its disk is full and a
-    ///     quorum has space without it. When this becomes false again the receiver sends [AckEpoch]
+    ///   quorum has space without it. When this becomes false again the receiver sends [AckEpoch]
     /// @param confirmedSentNanos the latest `sentNanos` of the receiver that is confirmed: a quorum
-    ///     has answered a heartbeat that this leader sent after it received that Pong.
-    ///     [#NONE_CONFIRMED] if there is none; 0 from the previous release, which does not report
-    ///     it
+    ///   has answered a heartbeat that this leader sent after it received that Pong.
+    ///   [#NONE_CONFIRMED] if there is none; 0 from the previous release, which does not report it
     record Ping(
             long heartbeat,
             long committed,
@@ -229,15 +228,15 @@ public sealed interface Message {
     /// @param heartbeat number of the heartbeat; an earlier one from a learner whose disk is behind
     /// @param diskFull whether the sender's disk is full
     /// @param sentNanos monotonic time of the sender, which a later Ping echoes; 0 while the sender
-    ///     is not in sync
+    ///   is not in sync
     record Pong(long heartbeat, boolean diskFull, long sentNanos) implements Message {}
 
     /// Leader to learner: `successor` leads from here on. Everything that this leader proposed is
     /// committed and on the successor's disk.
     ///
     /// @param lastZxid the leader's log end, after which its epoch has no transaction; 0 from
-    ///     releases that do not report it
-    record HandOver(int successor, long lastZxid) implements Message {}
+    ///   releases that do not report it
+    record TransferLeadership(int successor, long lastZxid) implements Message {}
 
     /// Leader to learner: this ensemble does not accept you. The receiver shows the reason in its
     /// log and status.
@@ -249,8 +248,7 @@ public sealed interface Message {
     ///
     /// @param sequence number that the learner assigns to the request
     /// @param attachZxid zxid of the transaction that attached the session to the client's
-    ///     connection. The leader rejects a write whose session has moved to another connection
-    ///     since
+    ///   connection. The leader rejects a write whose session has moved to another connection since
     record Forward(
             long sequence,
             long session,
@@ -269,7 +267,7 @@ public sealed interface Message {
             implements Message {}
 
     /// Leader to learner: the session does not exist, or the password is wrong.
-    record ConnectRefused(long sequence) implements Message {}
+    record ConnectRejected(long sequence) implements Message {}
 
     /// Learner to leader: a client's sync.
     record SyncRequest(long sequence) implements Message {}
@@ -289,7 +287,7 @@ public sealed interface Message {
     /// Learner to leader: sessions whose clients were heard from since the last report.
     ///
     /// @param clientBytes heap used by the learner's connections and watches; 0 if this message
-    ///     does not report it
+    ///   does not report it
     record Touched(long[] sessions, long clientBytes) implements Message {
         public Touched(long[] sessions) {
             this(sessions, 0);

@@ -315,12 +315,12 @@ public final class Peer {
     /// is not established in time, there is an election.
     ///
     /// @param hasFinalLog whether this member has the whole log of the outgoing leader
-    Role onHandOver(int successor, boolean hasFinalLog) {
+    Role onTransfer(int successor, boolean hasFinalLog) {
         if (successor != state.myid()) {
             return followSuccessor(successor, hasFinalLog);
         }
         return state.mayLead()
-                ? new Leading(this, true, handOverDeadlineNanos()).begin()
+                ? new Leading(this, true, transferDeadlineNanos()).begin()
                 : lookForLeader(
                         LookingCause.HAND_OVER_FAILED,
                         "leadership was transferred to this member, which cannot lead");
@@ -329,7 +329,7 @@ public final class Peer {
     /// Returns the deadline for the successor to be established, which takes three round trips and
     /// two syncs. It can be generous: a successor that dies, is silent or has a hanging disk is
     /// detected earlier.
-    private long handOverDeadlineNanos() {
+    private long transferDeadlineNanos() {
         Progress progress = state.progress;
         long forSyncs = Math.min(progress.syncLimitNanos(), 2 * progress.stallLimitNanos());
         return state.nowNanos
@@ -340,10 +340,8 @@ public final class Peer {
 
     Role followSuccessor(int successor, boolean hasFinalLog) {
         var origin =
-                hasFinalLog
-                        ? Following.Origin.HAND_OVER_WITH_FINAL_LOG
-                        : Following.Origin.HAND_OVER;
-        return new Following(this, successor, origin, handOverDeadlineNanos())
+                hasFinalLog ? Following.Origin.TRANSFER_WITH_FINAL_LOG : Following.Origin.TRANSFER;
+        return new Following(this, successor, origin, transferDeadlineNanos())
                 .begin(state.acceptedEpoch + 1);
     }
 
@@ -403,12 +401,12 @@ public final class Peer {
     }
 
     /// Begins a leadership transfer; from here on nothing is proposed. It ends with a role change
-    /// or with [Effect.HandOverFailed].
+    /// or with [Effect.TransferFailed].
     ///
     /// @param to myid of the successor; 0 for the [best][Successors#best] one
     /// @param among possible successors, if `to` is 0
     /// @return null if the transfer has begun, otherwise the reason why it cannot
-    public @Nullable String beginHandOver(int to, Set<Integer> among, Consumer<Effect> out) {
+    public @Nullable String beginTransfer(int to, Set<Integer> among, Consumer<Effect> out) {
         state.out = out;
         if (!(role instanceof Leading leading) || leading.nextZxid() == 0) {
             return "this member is not the leader, or is already transferring leadership";
@@ -425,8 +423,8 @@ public final class Peer {
         if (successor == null) {
             return "no other voter is in sync with the leader and reaches a quorum";
         }
-        leading.beginHandOver(successor);
-        enterRole(leading.tryFinishHandOver());
+        leading.beginTransfer(successor);
+        enterRole(leading.tryFinishTransfer());
         return null;
     }
 
@@ -456,8 +454,8 @@ public final class Peer {
     }
 
     /// Returns whether a leadership transfer is in progress, so that requests must wait.
-    public boolean isHandingOver() {
-        return role instanceof Leading leading && leading.isHandingOver();
+    public boolean isTransferring() {
+        return role instanceof Leading leading && leading.isTransferring();
     }
 
     /// Returns the learners that this leader is still synchronizing, so that log entries and
@@ -555,7 +553,7 @@ public final class Peer {
     /// Returns whether this member is in sync, and its whole log is committed and on disk.
     public boolean isSettled() {
         return isInSync()
-                && !isHandingOver()
+                && !isTransferring()
                 && state.history.committedZxid() == state.history.lastZxid()
                 && state.isPersisted(state.lastDiskOpId());
     }
@@ -722,7 +720,7 @@ public final class Peer {
 
     /// Returns whether this leader should transfer leadership on its own: it may not lead in the
     /// committed configuration, or its disk is full while a quorum has space.
-    public boolean shouldHandOver() {
+    public boolean shouldTransfer() {
         QuorumConfig committed = state.configuration();
         boolean votes =
                 committed.isVoter(state.myid(), state.identity.incarnation())

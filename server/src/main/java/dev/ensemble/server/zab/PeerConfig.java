@@ -7,16 +7,16 @@ import dev.ensemble.server.model.QuorumConfig;
 /// Settings of a peer.
 ///
 /// @param declared members in the configuration file, with incarnation 0; used until a
-///     configuration is committed
+///   configuration is committed
 /// @param bootstrapRecord hash of the declared members, see [Hello]
 /// @param heartbeatNanos interval of the leader's heartbeats
 /// @param timeoutNanos silence after which a leader or learner counts as failed, on hosts without
-///     delays (see [FailureDetector])
+///   delays (see [FailureDetector])
 /// @param joinNanos time limit for discovery and synchronization (`initLimit`)
 /// @param electionWaitNanos how long a member waits for better votes after a quorum agrees, while
-///     other reachable voters have not voted
+///   other reachable voters have not voted
 /// @param startCountNanos shortest interval at which a member raises its start counter (see
-///     [MemberIdentity#starts()])
+///   [MemberIdentity#starts()])
 /// @param protocol highest feature level that this build supports, which [Hello] reports
 /// @param frames size limits for frames and transactions
 /// @param declaration the declared members, for comparison with those of the others

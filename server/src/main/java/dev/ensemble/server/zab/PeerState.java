@@ -160,7 +160,7 @@ final class PeerState {
         this.currentEpoch = disk.currentEpoch();
         this.damage = disk.damage();
         this.fetchedConfiguration = disk.ensemble();
-        configurations.put(disk.stateZxid(), disk.ensemble());
+        configurations.put(disk.checkpointZxid(), disk.ensemble());
         for (RecentLog.Entry entry : disk.log()) {
             history.append(entry.zxid(), entry.payload());
             noteConfiguration(entry.zxid(), entry.payload());

@@ -32,7 +32,7 @@ final class QuorumChecks {
     /// Requests a check.
     ///
     /// @return number of the heartbeat to wait for. [Effect.QuorumConfirmed] with this number or a
-    ///     later one means that a quorum has answered a heartbeat sent after this call
+    ///   later one means that a quorum has answered a heartbeat sent after this call
     long request() {
         isWanted = true;
         return heartbeat + 1;

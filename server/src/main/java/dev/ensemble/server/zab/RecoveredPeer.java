@@ -10,9 +10,9 @@ import java.util.List;
 
 /// State of a peer that startup recovery has read from disk.
 ///
-/// @param stateZxid zxid of the checkpoint, which the entries of `log` follow
+/// @param checkpointZxid zxid of the checkpoint, which the entries of `log` follow
 /// @param ensemble configuration in the checkpoint; version 0 without members if none was ever
-///     committed
+///   committed
 /// @param log all entries after the checkpoint, committed or not
 /// @param committedZxid highest zxid known to be committed, at least that of the checkpoint
 /// @param damage what the log lacks until a leader has repaired it; null if it is intact
@@ -20,7 +20,7 @@ public record RecoveredPeer(
         MemberIdentity identity,
         long acceptedEpoch,
         long currentEpoch,
-        long stateZxid,
+        long checkpointZxid,
         QuorumConfig ensemble,
         List<RecentLog.Entry> log,
         long committedZxid,
@@ -30,11 +30,19 @@ public record RecoveredPeer(
             MemberIdentity identity,
             long acceptedEpoch,
             long currentEpoch,
-            long stateZxid,
+            long checkpointZxid,
             QuorumConfig ensemble,
             List<RecentLog.Entry> log,
             long committedZxid) {
-        this(identity, acceptedEpoch, currentEpoch, stateZxid, ensemble, log, committedZxid, null);
+        this(
+                identity,
+                acceptedEpoch,
+                currentEpoch,
+                checkpointZxid,
+                ensemble,
+                log,
+                committedZxid,
+                null);
     }
 
     public RecoveredPeer {

@@ -144,21 +144,21 @@ final class AdminCallersTest {
         String host = "Host: rebound.example.com";
         assertEquals(200, status(rawGet("/v1/status", host)));
         assertEquals(200, status(rawGet("/startupz", host, "Accept-Language: en")));
-        String refused = rawGet("/v1/status", host, "Accept-Language: en");
-        assertEquals(403, status(refused));
-        assertTrue(refused.contains("admin.hostNames"), refused);
+        String rejected = rawGet("/v1/status", host, "Accept-Language: en");
+        assertEquals(403, status(rejected));
+        assertTrue(rejected.contains("admin.hostNames"), rejected);
     }
 
     @ParameterizedTest
     @CsvSource({"false, false, false", "true, false, true", "true, true, false"})
     void remoteProgramsAndHttpsMayUseAnyHostName(
-            boolean isBrowser, boolean isEncrypted, boolean isRefused) {
+            boolean isBrowser, boolean isEncrypted, boolean isRejected) {
         var headers = new HashMap<>(Map.of("host", "alias.example.com"));
         if (isBrowser) {
             headers.put("accept-language", "en");
         }
         var check = new HostCheck(statusSource::config);
-        assertEquals(isRefused, check.commandRefusal(remote(headers, isEncrypted)) != null);
+        assertEquals(isRejected, check.commandRejection(remote(headers, isEncrypted)) != null);
     }
 
     private static HttpServer.Request remote(Map<String, String> headers, boolean isEncrypted) {

@@ -38,8 +38,8 @@ final class AdminCommandsTest {
     private final AdminTestServer server;
     private final ZooKeeper client;
 
-    AdminCommandsTest(@TempDir Path folder) throws Exception {
-        server = new AdminTestServer(folder.resolve("d"), 0);
+    AdminCommandsTest(@TempDir Path directory) throws Exception {
+        server = new AdminTestServer(directory.resolve("d"), 0);
         client = server.connect();
         client.create("/a", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         client.create("/e", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
@@ -181,7 +181,7 @@ final class AdminCommandsTest {
     }
 
     @Test
-    void aWrongMethodIsRefused() throws Exception {
+    void aWrongMethodIsRejected() throws Exception {
         var nothing = HttpRequest.BodyPublishers.noBody();
         assertEquals(405, server.send(server.request("/commands/stat").POST(nothing)).statusCode());
         assertEquals(

@@ -51,9 +51,9 @@ final class BackupHandlerTest {
 
     /// A client that has read a backup may ask for the next one at once.
     @Test
-    void oneBackupIsReadAtATime(@TempDir Path folder) throws Exception {
-        Path file = folder.resolve("zoo.cfg");
-        Files.writeString(file, "dataDir=" + folder + "\nclientPort=2181\n");
+    void oneBackupIsReadAtATime(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("zoo.cfg");
+        Files.writeString(file, "dataDir=" + directory + "\nclientPort=2181\n");
         Config config = Config.load(file, OptionalInt.empty());
         var authenticator = new Authenticator(() -> config, "token", () -> null, () -> null);
         var handler = new Router(() -> config, authenticator, "");

@@ -31,7 +31,7 @@ public final class OperatorTokensTest {
                     + EMPTY_SHA256
                     + "\",\"exp\":1050}";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final KeyPair current;
     private final KeyPair next;
     private Path keys = Path.of("keys");
@@ -44,7 +44,7 @@ public final class OperatorTokensTest {
 
     @BeforeEach
     void writeKeys() throws Exception {
-        keys = folder.resolve("keys.pem");
+        keys = directory.resolve("keys.pem");
         Files.writeString(keys, "# of the operator\n" + pem(current.getPublic()));
     }
 
@@ -68,14 +68,14 @@ public final class OperatorTokensTest {
     }
 
     /// Checks a token at second 1000 of the wall clock.
-    private @Nullable String refusal(String token) {
+    private @Nullable String rejection(String token) {
         return new OperatorTokens(keys, "orders-0.orders-peers.shop.svc", () -> 1_000_000)
-                .refusal(token, "orders", "POST", "/v1/members", new byte[0]);
+                .rejection(token, "orders", "POST", "/v1/members", new byte[0]);
     }
 
     @Test
     void aTokenAllowsItsOwnRequest() throws Exception {
-        assertNull(refusal(token(current, HEADER, CLAIMS)));
+        assertNull(rejection(token(current, HEADER, CLAIMS)));
     }
 
     @ParameterizedTest
@@ -93,9 +93,9 @@ public final class OperatorTokensTest {
                 "}                 ~ ''              ~ malformed"
             })
     void aTokenAllowsNoOtherRequest(String instead, String of, String reason) throws Exception {
-        String refused = refusal(token(current, HEADER, CLAIMS.replace(instead, of)));
-        assertNotNull(refused);
-        assertTrue(refused.contains(reason), refused);
+        String rejected = rejection(token(current, HEADER, CLAIMS.replace(instead, of)));
+        assertNotNull(rejected);
+        assertTrue(rejected.contains(reason), rejected);
     }
 
     @ParameterizedTest
@@ -106,21 +106,21 @@ public final class OperatorTokensTest {
     })
     void aTokenWithADomainIsValidOnlyThere(String domain, boolean valid) throws Exception {
         String claims = CLAIMS.replace("{", "{\"domain\":\"" + domain + "\",");
-        String refused = refusal(token(current, HEADER, claims));
-        assertEquals(valid, refused == null, refused);
+        String rejected = rejection(token(current, HEADER, claims));
+        assertEquals(valid, rejected == null, rejected);
     }
 
     @Test
     void aNewKeyCountsOnceItIsInTheFile() throws Exception {
         String token = token(next, HEADER, CLAIMS);
-        assertEquals("no key of admin.operatorKeys has signed the token", refusal(token));
+        assertEquals("no key of admin.operatorKeys has signed the token", rejection(token));
         Files.writeString(keys, pem(current.getPublic()) + pem(next.getPublic()));
-        assertNull(refusal(token));
-        assertNull(refusal(token(current, HEADER, CLAIMS)));
+        assertNull(rejection(token));
+        assertNull(rejection(token(current, HEADER, CLAIMS)));
     }
 
     @Test
-    void tokensWithoutAValidSignatureAreRefused() throws Exception {
+    void tokensWithoutAValidSignatureAreRejected() throws Exception {
         String good = token(current, HEADER, CLAIMS);
         String[] parts = good.split("\\.", -1);
         for (String bad :
@@ -139,7 +139,7 @@ public final class OperatorTokensTest {
                     token(current, "{\"alg\":\"none\"}", CLAIMS),
                     token(current, "{\"alg\":\"EdDSA\",\"crit\":[\"x\"]}", CLAIMS)
                 }) {
-            assertNotNull(refusal(bad), bad);
+            assertNotNull(rejection(bad), bad);
         }
     }
 
@@ -153,11 +153,11 @@ public final class OperatorTokensTest {
                     "-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----"
                 }) {
             Files.writeString(keys, content);
-            String refused = refusal(token);
-            assertNotNull(refused);
-            assertTrue(refused.startsWith("admin.operatorKeys cannot be used"), refused);
+            String rejected = rejection(token);
+            assertNotNull(rejected);
+            assertTrue(rejected.startsWith("admin.operatorKeys cannot be used"), rejected);
         }
         Files.delete(keys);
-        assertNotNull(refusal(token));
+        assertNotNull(rejection(token));
     }
 }

@@ -40,16 +40,16 @@ import java.util.Map;
 final class RemoteAdminCommandsTest {
     private static final String OTHER_HOST = "192.0.2.2";
 
-    private final Path folder;
+    private final Path directory;
     private final AdminTestServer server;
     private final ZooKeeper client;
 
-    RemoteAdminCommandsTest(@TempDir Path folder) throws Exception {
-        this.folder = folder;
+    RemoteAdminCommandsTest(@TempDir Path directory) throws Exception {
+        this.directory = directory;
         String trusted = "digest:" + DigestAuthenticationProvider.generateDigest("admin:pw");
         server =
                 new AdminTestServer(
-                        folder.resolve("d"),
+                        directory.resolve("d"),
                         0,
                         "admin.trustedIdentities=ip:10.0.0.0/8; " + trusted);
         client = server.connect();
@@ -130,7 +130,7 @@ final class RemoteAdminCommandsTest {
         var invalid =
                 assertThrows(
                         InvalidConfig.class,
-                        () -> new AdminTestServer(folder.resolve("e"), 0, line).close());
+                        () -> new AdminTestServer(directory.resolve("e"), 0, line).close());
         assertTrue(("" + invalid).contains("admin.trustedIdentities: entry 2"), "" + invalid);
     }
 
@@ -139,7 +139,7 @@ final class RemoteAdminCommandsTest {
     void accessForMonitoringDoesNotAllowShed(String open, int status) throws Exception {
         try (var member =
                 new AdminTestServer(
-                        folder.resolve("shed" + status),
+                        directory.resolve("shed" + status),
                         0,
                         "admin.openCommands=" + open,
                         "admin.trustedIdentities=digest:"

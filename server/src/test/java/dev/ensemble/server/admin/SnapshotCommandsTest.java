@@ -39,13 +39,13 @@ import java.util.Set;
 final class SnapshotCommandsTest {
     private static final byte[] DATA = {1, 2, 3};
 
-    private final Path folder;
+    private final Path directory;
     private final AdminTestServer server;
     private final ZooKeeper client;
 
-    SnapshotCommandsTest(@TempDir Path folder) throws Exception {
-        this.folder = folder;
-        server = new AdminTestServer(folder.resolve("d"), 0);
+    SnapshotCommandsTest(@TempDir Path directory) throws Exception {
+        this.directory = directory;
+        server = new AdminTestServer(directory.resolve("d"), 0);
         client = server.connect();
         client.create("/a", DATA, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         client.create("/a/null", null, ZooDefs.Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -90,7 +90,7 @@ final class SnapshotCommandsTest {
     }
 
     @Test
-    void anIdentityThatMayNotDoEverythingWithTheRootIsRefused() throws Exception {
+    void anIdentityThatMayNotDoEverythingWithTheRootIsRejected() throws Exception {
         client.addAuthInfo("digest", "u:p".getBytes(StandardCharsets.UTF_8));
         List<ACL> before = client.getACL("/", new Stat());
         client.setACL("/", ZooDefs.Ids.CREATOR_ALL_ACL, -1);
@@ -105,7 +105,7 @@ final class SnapshotCommandsTest {
     }
 
     @Test
-    void aRestoreIsRefusedWithAReason() throws Exception {
+    void aRestoreIsRejectedWithAReason() throws Exception {
         var post =
                 server.request("/commands/restore")
                         .header("Authorization", "ip")
@@ -126,7 +126,7 @@ final class SnapshotCommandsTest {
                 "" + response.body().length,
                 response.headers().firstValue("snapshot_size").orElse(""));
         String zxid = response.headers().firstValue("last_zxid").orElse("0x").substring(2);
-        Path copy = Files.createDirectories(folder.resolve("copy"));
+        Path copy = Files.createDirectories(directory.resolve("copy"));
         Files.write(copy.resolve("snapshot." + zxid), response.body());
 
         var tree = new DataTree();
@@ -159,15 +159,15 @@ final class SnapshotCommandsTest {
         assertEquals(200, response.statusCode());
         assertNull(JSON.std.mapFrom(response.body()).get("error"));
         String zxid = response.headers().firstValue("last_zxid").orElse("0x").substring(2);
-        assertTrue(Files.size(folder.resolve("d").resolve("snapshot." + zxid)) > 0);
-        try (var files = Files.list(folder.resolve("d"))) {
+        assertTrue(Files.size(directory.resolve("d").resolve("snapshot." + zxid)) > 0);
+        try (var files = Files.list(directory.resolve("d"))) {
             assertFalse(files.anyMatch(file -> file.toString().endsWith(".tmp")));
         }
     }
 
     @Test
     void keptSnapshotsAreLimited() throws Exception {
-        Path dir = Files.createDirectories(folder.resolve("kept"));
+        Path dir = Files.createDirectories(directory.resolve("kept"));
         for (int i = 0; i < SnapshotCommands.MAX_KEPT; i++) {
             Files.createFile(dir.resolve("snapshot." + Integer.toHexString(i)));
         }
@@ -175,13 +175,13 @@ final class SnapshotCommandsTest {
             var request =
                     full.request("/commands/snapshot?streaming=false")
                             .header("Authorization", "ip");
-            HttpResponse<byte[]> refused = server.send(request);
-            assertEquals(503, refused.statusCode());
+            HttpResponse<byte[]> rejected = server.send(request);
+            assertEquals(503, rejected.statusCode());
             assertEquals(
                     dir
                             + " has 10 snapshots already: move or delete some of its files"
                             + " snapshot.ZXID, or leave out streaming=false",
-                    JSON.std.mapFrom(refused.body()).get("error"));
+                    JSON.std.mapFrom(rejected.body()).get("error"));
             Files.delete(dir.resolve("snapshot.0"));
             assertEquals(200, server.send(request).statusCode());
         }
@@ -189,7 +189,7 @@ final class SnapshotCommandsTest {
 
     @Test
     void snapshotsAreLimited() throws Exception {
-        try (var limited = new AdminTestServer(folder.resolve("limited"), 1_000_000)) {
+        try (var limited = new AdminTestServer(directory.resolve("limited"), 1_000_000)) {
             var request = limited.request("/commands/snapshot").header("Authorization", "ip");
             assertTrue(server.send(request).headers().firstValue("snapshot_size").isPresent());
             assertEquals(429, server.send(request).statusCode());

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
-import dev.ensemble.server.tls.TestAuthority;
+import dev.ensemble.server.tls.TestCa;
 
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.jspecify.annotations.Nullable;
@@ -160,18 +160,18 @@ final class AuthSchemesTest {
     }
 
     @Test
-    void anUnknownHashAlgorithmIsRefused() {
-        var refused =
+    void anUnknownHashAlgorithmIsRejected() {
+        var rejected =
                 assertThrows(IllegalArgumentException.class, () -> new DigestScheme("ROT13", null));
         assertTrue(
-                String.valueOf(refused.getMessage())
+                String.valueOf(rejected.getMessage())
                         .startsWith("DigestAuthenticationProvider.digestAlg=ROT13"));
     }
 
     @Test
     void aCertificateIsItsSubject() throws Exception {
         var certificate =
-                new TestAuthority("authority")
+                new TestCa("authority")
                         .issue("CN=alice,O=tests", "uri:zk://alice", "uri:other://b")
                         .certificate();
         Id alice = new Id("x509", "CN=alice,O=tests");
@@ -189,7 +189,7 @@ final class AuthSchemesTest {
         assertEquals(
                 new AuthResult.Accepted(List.of(alice)),
                 plain.authenticate("x509", null, HERE, certificate));
-        assertEquals(new AuthResult.Refused(), plain.authenticate("x509", null, HERE, null));
+        assertEquals(new AuthResult.Rejected(), plain.authenticate("x509", null, HERE, null));
         AuthSchemes withSuper = with(new X509Scheme(alice.id(), null), null);
         assertEquals(
                 List.of(new Id("super", ""), alice), withSuper.certificateIdentities(certificate));
@@ -280,10 +280,10 @@ final class AuthSchemesTest {
                 schemes.authenticate("reads", utf8("linearizable"), HERE, null));
         for (String other : new String[] {"", "Linearizable", "local", "linearizable "}) {
             assertEquals(
-                    new AuthResult.Refused(),
+                    new AuthResult.Rejected(),
                     schemes.authenticate("reads", utf8(other), HERE, null));
         }
-        assertEquals(new AuthResult.Refused(), schemes.authenticate("reads", null, HERE, null));
+        assertEquals(new AuthResult.Rejected(), schemes.authenticate("reads", null, HERE, null));
         assertFalse(schemes.isValid(new Id("reads", "linearizable")));
         assertFalse(schemes.isAuthenticated(new Id("reads", "linearizable")));
     }
@@ -296,7 +296,7 @@ final class AuthSchemesTest {
             AuthSchemes schemes, @Nullable String scheme, byte @Nullable [] auth) {
         return switch (schemes.authenticate(scheme, auth, HERE, null)) {
             case AuthResult.Accepted(List<Id> ids) -> ids;
-            case AuthResult.Refused _, AuthResult.LinearizableReads _ -> List.of();
+            case AuthResult.Rejected _, AuthResult.LinearizableReads _ -> List.of();
             case AuthResult.WrongEnsemble(String reason) -> throw new AssertionError(reason);
         };
     }

@@ -42,13 +42,13 @@ import java.util.stream.Collectors;
 /// ACLs and authentication: behaviors 93 to 119.
 @Timeout(600)
 final class AccessBehaviourTest {
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static TestedServer server;
     private static ZooKeeper zk;
 
     @BeforeAll
     static void start() throws Exception {
-        server = TestedServer.start(folder);
+        server = TestedServer.start(directory);
         zk = server.client();
     }
 

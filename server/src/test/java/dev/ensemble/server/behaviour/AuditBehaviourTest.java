@@ -58,10 +58,10 @@ final class AuditBehaviourTest {
     @DisplayName(
             "b335: the audit log has changes, refusals and deleted ephemerals, with user and"
                     + " address")
-    void audit(@TempDir Path folder) throws Exception {
+    void audit(@TempDir Path directory) throws Exception {
         listen("dev.ensemble.server.audit");
         listen("org.apache.zookeeper.audit.Slf4jAuditLogger"); // name of the logger in ZooKeeper
-        try (TestedServer subject = TestedServer.start(folder, "audit.enable=true")) {
+        try (TestedServer subject = TestedServer.start(directory, "audit.enable=true")) {
             assertTrue(next().matches("user=.* operation=serverStart result=success"));
             ZooKeeper zk = subject.client();
             String session = "session=0x" + Long.toHexString(zk.getSessionId());

@@ -38,13 +38,13 @@ import java.util.List;
 /// Create and the rules for paths: behaviors 45 to 62.
 @Timeout(600)
 final class CreateBehaviourTest {
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static TestedServer server;
     private static ZooKeeper zk;
 
     @BeforeAll
     static void start() throws Exception {
-        server = TestedServer.start(folder);
+        server = TestedServer.start(directory);
         zk = server.client();
     }
 
@@ -72,7 +72,7 @@ final class CreateBehaviourTest {
     @DisplayName(
             "b47, b48, b49: create fails for an existing znode, a missing parent and an ephemeral"
                     + " parent")
-    void refused() throws Exception {
+    void rejected() throws Exception {
         String top = fresh(zk);
         String ephemeral = make(zk, top + "/e", CreateMode.EPHEMERAL);
         assertEquals(KeeperException.Code.NODEEXISTS, code(() -> tryCreate(top)));

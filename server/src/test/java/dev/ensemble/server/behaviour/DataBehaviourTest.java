@@ -46,13 +46,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Delete, setData, Stats, children and versions: behaviors 63 to 92.
 @Timeout(600)
 final class DataBehaviourTest {
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static TestedServer server;
     private static ZooKeeper zk;
 
     @BeforeAll
     static void start() throws Exception {
-        server = TestedServer.start(folder);
+        server = TestedServer.start(directory);
         zk = server.client();
     }
 
@@ -168,7 +168,7 @@ final class DataBehaviourTest {
 
     @Test
     @DisplayName("b74: setData checks version and existence")
-    void setDataRefused() throws Exception {
+    void setDataRejected() throws Exception {
         String path = fresh(zk);
         set(zk, path, "kept");
         assertEquals(Code.BADVERSION, code(() -> zk.setData(path, new byte[1], 0)));

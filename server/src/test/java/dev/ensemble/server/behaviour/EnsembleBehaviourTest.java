@@ -48,13 +48,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 final class EnsembleBehaviourTest {
     private static final int[] MEMBERS = {1, 2, 3, VotersAndObserver.OBSERVER};
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static VotersAndObserver trio;
     private static ZooKeeper zk;
 
     @BeforeAll
     static void start() throws Exception {
-        trio = VotersAndObserver.start(folder);
+        trio = VotersAndObserver.start(directory);
         zk = trio.client(1);
     }
 

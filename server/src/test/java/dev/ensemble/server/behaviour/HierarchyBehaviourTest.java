@@ -53,10 +53,10 @@ final class HierarchyBehaviourTest {
     @DisplayName(
             "b244, b267, b278: an ensemble changes between groups and majority, and a voter without"
                     + " weight never leads")
-    void through(@TempDir Path folder) throws Exception {
+    void through(@TempDir Path directory) throws Exception {
         try (VotersAndObserver trio =
                         VotersAndObserver.start(
-                                folder,
+                                directory,
                                 "reconfigEnabled=true\nskipACL=yes\n" + String.join("\n", GROUPS));
                 ZooKeeperAdmin admin =
                         new ZooKeeperAdmin(trio.connectString(1), 30_000, new Events())) {

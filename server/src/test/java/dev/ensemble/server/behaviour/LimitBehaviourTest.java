@@ -35,7 +35,7 @@ import java.util.OptionalInt;
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class LimitBehaviourTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @BeforeEach
     void oursAlone() {
@@ -45,7 +45,7 @@ final class LimitBehaviourTest {
     @Test
     @DisplayName("b21: connections beyond maxCnxns are closed at once")
     void allConnections() throws Exception {
-        try (TestedServer server = TestedServer.start(folder, "maxCnxns=2");
+        try (TestedServer server = TestedServer.start(directory, "maxCnxns=2");
                 RawClient first = patiently(server);
                 RawClient second = patiently(server)) {
             try (RawClient third = server.raw()) {
@@ -83,7 +83,7 @@ final class LimitBehaviourTest {
     @Test
     @DisplayName("b30: a client port bound to one address is closed at the others")
     void ownAddress() throws Exception {
-        try (TestedServer server = TestedServer.start(folder)) {
+        try (TestedServer server = TestedServer.start(directory)) {
             int port = server.address().getPort();
             var others =
                     NetworkInterface.networkInterfaces()
@@ -100,7 +100,7 @@ final class LimitBehaviourTest {
     @Test
     @DisplayName("b111: skipACL permits everything")
     void skipAcl() throws Exception {
-        try (TestedServer server = TestedServer.start(folder, "skipACL=yes")) {
+        try (TestedServer server = TestedServer.start(directory, "skipACL=yes")) {
             ZooKeeper zk = server.client();
             zk.create("/a", null, TestAcls.of(0, "digest", TestAcls.U), CreateMode.PERSISTENT);
             assertEquals(Code.OK, ZooKeeperClients.code(() -> zk.getData("/a", false, null)));
@@ -117,10 +117,10 @@ final class LimitBehaviourTest {
                     "server.1=127.0.0.1:2888:3888:observer\n",
                     "server.1=127.0.0.1:2888:3888:observer\nserver.2=127.0.0.1:2889:3889:observer\n"
                 }) {
-            Path file = folder.resolve("zoo.cfg");
+            Path file = directory.resolve("zoo.cfg");
             Files.writeString(
                     file,
-                    "dataDir=" + folder + "\nclientPort=0\ninitLimit=5\nsyncLimit=2\n" + lines);
+                    "dataDir=" + directory + "\nclientPort=0\ninitLimit=5\nsyncLimit=2\n" + lines);
             assertThrows(InvalidConfig.class, () -> Config.load(file, OptionalInt.of(1)));
         }
     }
@@ -132,7 +132,7 @@ final class LimitBehaviourTest {
     void largeRequests() throws Exception {
         try (TestedServer server =
                 TestedServer.start(
-                        folder, "largeRequestThreshold=1000", "largeRequestMaxBytes=50000")) {
+                        directory, "largeRequestThreshold=1000", "largeRequestMaxBytes=50000")) {
             var create =
                     new Request.Create(CreateOp.CREATE, "/a", new byte[40_000], Acl.OPEN, 0, 0);
             try (RawClient raw = server.connected()) {
@@ -153,7 +153,7 @@ final class LimitBehaviourTest {
     void tokens() throws Exception {
         try (TestedServer server =
                 TestedServer.start(
-                        folder,
+                        directory,
                         "connection_throttle_tokens=2",
                         "connection_throttle_fill_time=100000000")) {
             try (RawClient first = server.connected();

@@ -33,7 +33,7 @@ final class LocalSessionBehaviourTest {
     private static final String LOCAL = "localSessionsEnabled=true";
     private static final String UPGRADING = "localSessionsUpgradingEnabled=true";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static Request.Create ephemeral(String path) {
         return new Request.Create(CreateOp.CREATE, path, null, Acl.OPEN, 1, 0);
@@ -46,7 +46,7 @@ final class LocalSessionBehaviourTest {
     @Test
     @DisplayName("b35, b36, b37, b38, b44: only its own member knows a local session")
     void localOnly() throws Exception {
-        try (VotersAndObserver trio = VotersAndObserver.start(folder, LOCAL)) {
+        try (VotersAndObserver trio = VotersAndObserver.start(directory, LOCAL)) {
             for (int id : new int[] {1, 2, VotersAndObserver.OBSERVER}) {
                 try (RawClient raw = trio.raw(id);
                         RawClient elsewhere = trio.raw(3)) {
@@ -83,7 +83,7 @@ final class LocalSessionBehaviourTest {
     @Test
     @DisplayName("b39, b40, b41: the first ephemeral makes a local session global, once")
     void upgraded() throws Exception {
-        try (VotersAndObserver trio = VotersAndObserver.start(folder, LOCAL, UPGRADING)) {
+        try (VotersAndObserver trio = VotersAndObserver.start(directory, LOCAL, UPGRADING)) {
             for (int id : new int[] {1, 2, 3, VotersAndObserver.OBSERVER}) {
                 Handshake.ConnectResponse opened;
                 String path = "/up" + id;
@@ -113,7 +113,7 @@ final class LocalSessionBehaviourTest {
     @Test
     @DisplayName("b42: closing a session during its upgrade leaves nothing behind")
     void closedMeanwhile() throws Exception {
-        try (VotersAndObserver trio = VotersAndObserver.start(folder, LOCAL, UPGRADING)) {
+        try (VotersAndObserver trio = VotersAndObserver.start(directory, LOCAL, UPGRADING)) {
             for (int id : new int[] {1, 2, 3, VotersAndObserver.OBSERVER}) {
                 String path = "/meanwhile" + id;
                 Handshake.ConnectResponse opened;
@@ -135,7 +135,7 @@ final class LocalSessionBehaviourTest {
     @Test
     @DisplayName("b43: an upgraded session survives a restart of all members")
     void restarted() throws Exception {
-        try (VotersAndObserver trio = VotersAndObserver.start(folder, LOCAL, UPGRADING)) {
+        try (VotersAndObserver trio = VotersAndObserver.start(directory, LOCAL, UPGRADING)) {
             Handshake.ConnectResponse opened;
             try (RawClient raw = trio.raw(1)) {
                 opened = connect(raw);
@@ -164,7 +164,7 @@ final class LocalSessionBehaviourTest {
     @DisplayName("b268 to b273, b24: a member without a leader serves read-only clients")
     void readOnly() throws Exception {
         try (VotersAndObserver trio =
-                VotersAndObserver.start(folder, LOCAL, UPGRADING, "readonlymode.enabled=true")) {
+                VotersAndObserver.start(directory, LOCAL, UPGRADING, "readonlymode.enabled=true")) {
             ZooKeeper zk = trio.client(1);
             ZooKeeperClients.make(zk, "/a");
             Handshake.ConnectResponse global;
@@ -201,14 +201,14 @@ final class LocalSessionBehaviourTest {
             try (RawClient raw = trio.raw(1)) {
                 sendReadOnly(raw, 0, new byte[16]);
                 assertTrue(Handshake.readResponse(raw.receiveBody()).readOnly());
-                Request[] refused = {
+                Request[] rejected = {
                     persistent("/x"),
                     new Request.Multi(List.of()),
                     new Request.Sync("/"),
                     new Request.Delete("/a", -1)
                 };
-                raw.send(RawClient.frames(refused));
-                for (Request _ : refused) {
+                raw.send(RawClient.frames(rejected));
+                for (Request _ : rejected) {
                     assertEquals(Code.NOT_READ_ONLY.number(), raw.header().err());
                 }
                 assertEquals(0, raw.ask(9, new Request.GetData("/a", true)).err());

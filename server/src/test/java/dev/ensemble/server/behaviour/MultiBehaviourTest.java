@@ -49,13 +49,13 @@ import java.util.stream.IntStream;
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MultiBehaviourTest {
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static TestedServer server;
     private static ZooKeeper zk;
 
     @BeforeAll
     static void start() throws Exception {
-        server = TestedServer.start(folder);
+        server = TestedServer.start(directory);
         zk = server.client();
     }
 

@@ -40,13 +40,13 @@ import java.util.List;
 /// Quotas, containers and TTL nodes: behaviors 132 to 145 and 215 to 227.
 @Timeout(600)
 final class QuotaBehaviourTest {
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static TestedServer server;
     private static ZooKeeper zk;
 
     @BeforeAll
     static void start() throws Exception {
-        server = TestedServer.start(folder);
+        server = TestedServer.start(directory);
         zk = server.client();
     }
 

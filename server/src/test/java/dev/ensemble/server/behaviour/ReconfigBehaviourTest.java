@@ -47,7 +47,7 @@ import java.util.concurrent.TimeUnit;
 final class ReconfigBehaviourTest {
     private static final int MEMBERS = 3;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final Map<Integer, ServerNode> running = new HashMap<>();
     private final Deque<AutoCloseable> clients = new ArrayDeque<>();
 
@@ -84,11 +84,11 @@ final class ReconfigBehaviourTest {
 
     /// @param more additional lines of its configuration file
     private void start(int id, String... more) throws Exception {
-        Path file = folder.resolve("zoo" + id + ".cfg");
+        Path file = directory.resolve("zoo" + id + ".cfg");
         Files.writeString(
                 file,
                 "dataDir="
-                        + folder.resolve("d" + id)
+                        + directory.resolve("d" + id)
                         + "\n"
                         + "tickTime=500\n"
                         + "initLimit=20\n"

@@ -40,13 +40,13 @@ import java.util.concurrent.TimeUnit;
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class SessionBehaviourTest {
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static TestedServer server;
     private static ZooKeeper zk;
 
     @BeforeAll
     static void start() throws Exception {
-        server = TestedServer.start(folder);
+        server = TestedServer.start(directory);
         zk = server.client();
     }
 
@@ -105,10 +105,10 @@ final class SessionBehaviourTest {
         }
         assertFalse(exists(zk, path));
         try (RawClient raw = server.raw()) {
-            Handshake.ConnectResponse refused =
+            Handshake.ConnectResponse rejected =
                     raw.connect(opened.session(), opened.password(), 10_000);
-            assertEquals(0, refused.session());
-            assertEquals(0, refused.timeoutMillis());
+            assertEquals(0, rejected.session());
+            assertEquals(0, rejected.timeoutMillis());
             assertTrue(raw.isClosedByServer());
         }
     }

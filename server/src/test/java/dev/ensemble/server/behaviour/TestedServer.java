@@ -36,15 +36,15 @@ final class TestedServer implements AutoCloseable {
                     "znode.container.checkIntervalMs=100",
                     "DigestAuthenticationProvider.superDigest=super:" + TestAcls.SUPER_DIGEST);
 
-    private final Path folder;
+    private final Path directory;
     private final List<String> lines;
     private final Deque<ZooKeeper> clients = new ArrayDeque<>();
     private final Deque<RawClient> raws = new ArrayDeque<>();
     private @Nullable ServerNode ours;
     private @Nullable EmbeddedZooKeeper original;
 
-    private TestedServer(Path folder, List<String> lines) {
-        this.folder = folder;
+    private TestedServer(Path directory, List<String> lines) {
+        this.directory = directory;
         this.lines = lines;
     }
 
@@ -53,10 +53,10 @@ final class TestedServer implements AutoCloseable {
     }
 
     /// @param lines additional lines of the configuration
-    static TestedServer start(Path folder, String... lines) throws Exception {
+    static TestedServer start(Path directory, String... lines) throws Exception {
         var all = new ArrayList<>(LINES);
         all.addAll(List.of(lines));
-        var subject = new TestedServer(folder, all);
+        var subject = new TestedServer(directory, all);
         subject.start();
         return subject;
     }
@@ -68,14 +68,14 @@ final class TestedServer implements AutoCloseable {
                 System.setProperty(
                         "zookeeper." + line.substring(0, equals), line.substring(equals + 1));
             }
-            original = EmbeddedZooKeeper.start(folder);
+            original = EmbeddedZooKeeper.start(directory);
             return;
         }
-        Path file = folder.resolve("zoo.cfg");
+        Path file = directory.resolve("zoo.cfg");
         Files.writeString(
                 file,
                 "dataDir="
-                        + folder.resolve("d")
+                        + directory.resolve("d")
                         + "\n"
                         + "clientPort=0\n"
                         + "clientPortAddress=127.0.0.1\n"

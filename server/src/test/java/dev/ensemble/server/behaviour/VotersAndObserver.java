@@ -24,20 +24,20 @@ import java.util.OptionalInt;
 final class VotersAndObserver implements AutoCloseable {
     static final int OBSERVER = 4;
 
-    private final Path folder;
+    private final Path directory;
     private final String lines;
     private final int[] ports = FreePorts.take(2 * OBSERVER);
     private final Map<Integer, ServerNode> running = new HashMap<>();
     private final Deque<AutoCloseable> clients = new ArrayDeque<>();
 
-    private VotersAndObserver(Path folder, String lines) {
-        this.folder = folder;
+    private VotersAndObserver(Path directory, String lines) {
+        this.directory = directory;
         this.lines = lines;
     }
 
     /// @param lines additional configuration lines of every member, in which `{id}` is its myid
-    static VotersAndObserver start(Path folder, String... lines) throws Exception {
-        var trio = new VotersAndObserver(folder, String.join("\n", lines));
+    static VotersAndObserver start(Path directory, String... lines) throws Exception {
+        var trio = new VotersAndObserver(directory, String.join("\n", lines));
         try {
             for (int id = 1; id <= OBSERVER; id++) {
                 trio.start(id);
@@ -54,7 +54,7 @@ final class VotersAndObserver implements AutoCloseable {
 
     void start(int id) throws Exception {
         var text = new StringBuilder();
-        text.append("dataDir=").append(folder.resolve("d" + id)).append('\n');
+        text.append("dataDir=").append(directory.resolve("d" + id)).append('\n');
         text.append("tickTime=500\ninitLimit=20\nsyncLimit=10\nheartbeatTimeoutMillis=2000\n");
         text.append("failoverWarmup=false\n");
         text.append("clientPort=").append(clientPort(id)).append('\n');
@@ -69,7 +69,7 @@ final class VotersAndObserver implements AutoCloseable {
                             ports[OBSERVER + other - 1],
                             other == OBSERVER ? "observer" : "participant"));
         }
-        Path file = folder.resolve("zoo" + id + ".cfg");
+        Path file = directory.resolve("zoo" + id + ".cfg");
         Files.writeString(file, text + lines.replace("{id}", "" + id) + "\n");
         running.put(id, ServerNode.start(Config.load(file, OptionalInt.of(id))));
     }

@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class WatchBehaviourTest {
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static TestedServer server;
 
     /// Client that makes the changes.
@@ -52,7 +52,7 @@ final class WatchBehaviourTest {
 
     @BeforeAll
     static void start() throws Exception {
-        server = TestedServer.start(folder);
+        server = TestedServer.start(directory);
         zk = server.client();
         events = new Events();
         watcher = server.client(events);

@@ -72,7 +72,7 @@ final class BadInputTest {
     @DisplayName(
             "a connect to a living session with a wrong password of any length is refused, and the"
                     + " session goes on")
-    void wrongPasswordsOfEveryLengthAreRefused() throws IOException {
+    void wrongPasswordsOfEveryLengthAreRejected() throws IOException {
         try (RawClient owner = served.client()) {
             long session = owner.connect().session();
             for (int length = 0; length <= 40; length++) {
@@ -122,7 +122,7 @@ final class BadInputTest {
     }
 
     @Test
-    void anInvalidPathIsRefused() throws IOException {
+    void anInvalidPathIsRejected() throws IOException {
         try (RawClient client = served.connected()) {
             for (String path : List.of("x", "/..", "/x\u0000", "/\ud83d\ude00")) {
                 assertEquals(

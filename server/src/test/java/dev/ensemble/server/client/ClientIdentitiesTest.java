@@ -35,7 +35,7 @@ final class ClientIdentitiesTest {
             assertInstanceOf(
                     AuthResult.Accepted.class, digest("user" + credentials.identities().size()));
         }
-        assertInstanceOf(AuthResult.Refused.class, digest("one-more"));
+        assertInstanceOf(AuthResult.Rejected.class, digest("one-more"));
         assertInstanceOf(
                 AuthResult.Accepted.class,
                 digest("user1"),
@@ -48,7 +48,8 @@ final class ClientIdentitiesTest {
     void size() {
         assertInstanceOf(
                 AuthResult.Accepted.class, digest("n".repeat(Id.MAX_IDENTITIES_BYTES / 2)));
-        assertInstanceOf(AuthResult.Refused.class, digest("m".repeat(Id.MAX_IDENTITIES_BYTES / 2)));
+        assertInstanceOf(
+                AuthResult.Rejected.class, digest("m".repeat(Id.MAX_IDENTITIES_BYTES / 2)));
         assertInstanceOf(AuthResult.Accepted.class, digest("small"));
     }
 }

@@ -226,8 +226,8 @@ final class ClientSaslTest {
         TestClientServer served = serve(true, Set.of("sasl"));
         RawClient without = served.connected();
         open.add(without);
-        ByteBuf refused = ask(without, new Request.Exists("/", false));
-        ClientCodec.ReplyHeader header = ClientCodec.readReplyHeader(refused);
+        ByteBuf rejected = ask(without, new Request.Exists("/", false));
+        ClientCodec.ReplyHeader header = ClientCodec.readReplyHeader(rejected);
         assertEquals(Code.SESSION_CLOSED_REQUIRE_SASL_AUTH.number(), header.err());
         assertEquals(0, header.zxid());
         assertTrue(without.isClosedByServer());

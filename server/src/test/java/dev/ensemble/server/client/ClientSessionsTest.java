@@ -135,7 +135,7 @@ final class ClientSessionsTest {
     }
 
     @Test
-    void aClientThatHasSeenANewerZxidIsRefused() throws IOException {
+    void aClientThatHasSeenANewerZxidIsRejected() throws IOException {
         try (var served = new TestClientServer();
                 RawClient client = served.client();
                 RawClient level = served.client()) {
@@ -207,7 +207,7 @@ final class ClientSessionsTest {
 
     @Test
     @DisplayName("b317: a request that waited too long is refused and has no effect")
-    void whatWaitedTooLongIsRefused() throws IOException {
+    void whatWaitedTooLongIsRejected() throws IOException {
         var limits = new ClientLimits(-1, 0, 1, ClientLimits.Throttle.OFF, true, ShareLimits.NONE);
         try (var served = new TestClientServer(TestSettings.of(s -> s.limits = limits));
                 RawClient client = served.connected()) {
@@ -413,13 +413,13 @@ final class ClientSessionsTest {
         try (var served = new TestClientServer();
                 RawClient busy = served.connected();
                 RawClient idle = served.connected();
-                RawClient stranger = served.client()) {
+                RawClient outsider = served.client()) {
             served.member.holdInputs();
             busy.send(1, create("/x"));
             served.member.awaitHeld(1);
             var drained = served.server.drain(20_000);
             assertTrue(idle.isClosedByServer());
-            assertTrue(stranger.isClosedByServer());
+            assertTrue(outsider.isClosedByServer());
             served.member.releaseInputs();
             assertEquals(0, busy.header().err());
             assertTrue(busy.isClosedByServer());

@@ -22,7 +22,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tls.ClientAuth;
-import dev.ensemble.server.tls.TestAuthority;
+import dev.ensemble.server.tls.TestCa;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsSettings;
 import dev.ensemble.server.wire.Handshake;
@@ -92,20 +92,20 @@ final class ClientTlsTest {
 
     private static final String ALICE = "CN=alice,O=tests";
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     private final List<AutoCloseable> open = new ArrayList<>();
-    private TestAuthority authority;
+    private TestCa ca;
     private TestClientServer served;
     private final LinkedBlockingQueue<String> log = new LinkedBlockingQueue<>();
 
     @BeforeEach
     void start() throws Exception {
-        authority = new TestAuthority("authority");
-        authority.pem(folder.resolve("trusted.pem"));
-        authority.issue("CN=server", HERE).pem(folder.resolve("server.pem"));
-        authority.issue(ALICE, "uri:zk://alice").store(folder.resolve("alice.p12"), "PKCS12", "pw");
-        authority.trustStore(folder.resolve("trusted.jks"), "JKS", "trusted");
+        ca = new TestCa("authority");
+        ca.pem(directory.resolve("trusted.pem"));
+        ca.issue("CN=server", HERE).pem(directory.resolve("server.pem"));
+        ca.issue(ALICE, "uri:zk://alice").store(directory.resolve("alice.p12"), "PKCS12", "pw");
+        ca.trustStore(directory.resolve("trusted.jks"), "JKS", "trusted");
         served = served(new X509Scheme(null, null));
         listenToLog();
     }
@@ -164,7 +164,7 @@ final class ClientTlsTest {
 
     private TlsSettings.Store store(
             String key, String file, String type, @Nullable String password) {
-        return new TlsSettings.Store(key, folder.resolve(file), type, password, null);
+        return new TlsSettings.Store(key, directory.resolve(file), type, password, null);
     }
 
     private int listen(TlsSettings settings, boolean plainToo) throws Exception {
@@ -182,11 +182,11 @@ final class ClientTlsTest {
                 "org.apache.zookeeper.ClientCnxnSocketNetty");
         config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
         config.setProperty(
-                "zookeeper.ssl.trustStore.location", folder.resolve("trusted.jks").toString());
+                "zookeeper.ssl.trustStore.location", directory.resolve("trusted.jks").toString());
         config.setProperty("zookeeper.ssl.trustStore.password", "trusted");
         if (withKey) {
             config.setProperty(
-                    "zookeeper.ssl.keyStore.location", folder.resolve("alice.p12").toString());
+                    "zookeeper.ssl.keyStore.location", directory.resolve("alice.p12").toString());
             config.setProperty("zookeeper.ssl.keyStore.password", "pw");
         }
         return config;
@@ -212,13 +212,13 @@ final class ClientTlsTest {
     /// Returns a TLS connection, with the certificate of `alice.p12` or without one.
     private SSLSocket socket(int port, boolean withKey) throws Exception {
         KeyStore keys = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(folder.resolve("alice.p12"))) {
+        try (InputStream in = Files.newInputStream(directory.resolve("alice.p12"))) {
             keys.load(in, "pw".toCharArray());
         }
         var keyManagers = KeyManagerFactory.getInstance("SunX509");
         keyManagers.init(keys, "pw".toCharArray());
         KeyStore trusted = KeyStore.getInstance("JKS");
-        try (InputStream in = Files.newInputStream(folder.resolve("trusted.jks"))) {
+        try (InputStream in = Files.newInputStream(directory.resolve("trusted.jks"))) {
             trusted.load(in, "trusted".toCharArray());
         }
         var trustManagers = TrustManagerFactory.getInstance("PKIX");
@@ -290,14 +290,12 @@ final class ClientTlsTest {
     }
 
     @Test
-    void aStrangersCertificateIsRefusedAndTheReasonLogged() throws Exception {
+    void aStrangersCertificateIsRejectedAndTheReasonLogged() throws Exception {
         int port = listen(settings(ClientAuth.NEED), false);
         // The CA has the same name. Otherwise the client would not send the certificate.
-        new TestAuthority("authority")
-                .issue(ALICE)
-                .store(folder.resolve("alice.p12"), "PKCS12", "pw");
-        SSLSocket stranger = socket(port, true);
-        assertThrows(IOException.class, () -> fail(stranger));
+        new TestCa("authority").issue(ALICE).store(directory.resolve("alice.p12"), "PKCS12", "pw");
+        SSLSocket outsider = socket(port, true);
+        assertThrows(IOException.class, () -> fail(outsider));
         String line = logged("the TLS handshake failed");
         assertTrue(line.contains("PKIX path"), line);
     }
@@ -310,9 +308,9 @@ final class ClientTlsTest {
     }
 
     @Test
-    void aMissingCertificateIsRefusedOnlyIfOneIsNeeded() throws Exception {
-        SSLSocket refused = socket(listen(settings(ClientAuth.NEED), false), false);
-        assertThrows(IOException.class, () -> fail(refused));
+    void aMissingCertificateIsRejectedOnlyIfOneIsNeeded() throws Exception {
+        SSLSocket rejected = socket(listen(settings(ClientAuth.NEED), false), false);
+        assertThrows(IOException.class, () -> fail(rejected));
         assertTrue(logged("handshake failed").toLowerCase(Locale.ROOT).contains("empty"));
         SSLSocket wanted = socket(listen(settings(ClientAuth.WANT), false), false);
         assertEquals("imok", ask(wanted, "ruok"));
@@ -353,14 +351,14 @@ final class ClientTlsTest {
         int port = listen(tls, false);
         ZooKeeper connected = client(port, secure(true));
         BigInteger first = serial(port);
-        authority.issue("CN=server", HERE).pem(folder.resolve("next.pem"));
-        Files.writeString(folder.resolve("server.pem"), "-----BEGIN CERTIFICATE-----\nhalf");
+        ca.issue("CN=server", HERE).pem(directory.resolve("next.pem"));
+        Files.writeString(directory.resolve("server.pem"), "-----BEGIN CERTIFICATE-----\nhalf");
         tls.reloadIfChanged();
         assertNotNull(tls.reloadError());
         assertEquals(first, serial(port), "the earlier certificate stays in use");
         Files.copy(
-                folder.resolve("next.pem"),
-                folder.resolve("server.pem"),
+                directory.resolve("next.pem"),
+                directory.resolve("server.pem"),
                 StandardCopyOption.REPLACE_EXISTING);
         tls.reloadIfChanged();
         assertNull(tls.reloadError());
@@ -377,9 +375,9 @@ final class ClientTlsTest {
     }
 
     @Test
-    void aRevokedCertificateIsRefused() throws Exception {
-        TestAuthority.Issued revoked = authority.issue(ALICE);
-        authority.pemWithout(folder.resolve("trusted.pem"), List.of(revoked.certificate()));
+    void aRevokedCertificateIsRejected() throws Exception {
+        TestCa.Issued revoked = ca.issue(ALICE);
+        ca.pemWithout(directory.resolve("trusted.pem"), List.of(revoked.certificate()));
         TlsSettings from = settings(ClientAuth.NEED);
         int port =
                 listen(
@@ -399,7 +397,7 @@ final class ClientTlsTest {
                                 false),
                         false);
         assertEquals("imok", ask(socket(port, true), "ruok"));
-        revoked.store(folder.resolve("alice.p12"), "PKCS12", "pw");
+        revoked.store(directory.resolve("alice.p12"), "PKCS12", "pw");
         SSLSocket socket = socket(port, true);
         assertThrows(IOException.class, () -> fail(socket));
         assertTrue(logged("handshake failed").contains("revoked"));
@@ -433,16 +431,16 @@ final class ClientTlsTest {
     }
 
     @Test
-    void connectionsThatAreRefusedLeaveNoHandshakeBehind() throws Exception {
+    void connectionsThatAreRejectedLeaveNoHandshakeBehind() throws Exception {
         served = served(new X509Scheme(null, null), TestClientServer.withMaxPerAddress(1));
         Tls tls = Tls.load(withHandshakes(2));
         int port = listen(tls, false);
         try (SSLSocket first = socket(port, true)) {
             first.startHandshake();
             for (int i = 0; i < 5; i++) {
-                try (var refused = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                    refused.setSoTimeout(60_000);
-                    assertEquals(-1, refused.getInputStream().read());
+                try (var rejected = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                    rejected.setSoTimeout(60_000);
+                    assertEquals(-1, rejected.getInputStream().read());
                 }
             }
             assertEquals(0, tls.handshakes());

@@ -87,7 +87,7 @@ final class CloseLogTest {
     }
 
     @Test
-    void aRefusedSessionIsLogged() throws Exception {
+    void aRejectedSessionIsLogged() throws Exception {
         try (var served = new TestClientServer();
                 RawClient client = served.client()) {
             client.connect(7, new byte[16], 5000);

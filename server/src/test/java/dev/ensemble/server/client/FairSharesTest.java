@@ -11,7 +11,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.tenant.TenantLimits;
 import dev.ensemble.server.wire.ClientCodec;
 
@@ -126,7 +126,7 @@ final class FairSharesTest {
         served.setLimits(true, new ShareLimits(100, -1, -1, -1));
         SlowSocket first = served.connect();
         SlowSocket second = served.connect();
-        SlowSocket stranger = served.connect("127.0.0.2", TIMEOUT_MILLIS);
+        SlowSocket outsider = served.connect("127.0.0.2", TIMEOUT_MILLIS);
         send(first, 1000, READ);
         send(second, 1000, WRITE);
         served.settle();
@@ -135,9 +135,9 @@ final class FairSharesTest {
         assertEquals(200, replies(first), 2);
         assertEquals(200, replies(second), 2);
         assertEquals(8000, (int) served.count(ClientCounter.CLIENT_DELAY_REQUEST_LIMIT_MS), 100);
-        send(stranger, 50, READ);
+        send(outsider, 50, READ);
         served.settle();
-        assertEquals(50, replies(stranger));
+        assertEquals(50, replies(outsider));
     }
 
     @Test
@@ -318,12 +318,12 @@ final class FairSharesTest {
         List<String> paths = List.of("/app/a");
         var restore = new Request.SetWatches(0, paths, paths, paths, paths, paths);
         SlowSocket owner = connectAsTenant("127.0.0.1");
-        SlowSocket stranger = served.connect();
+        SlowSocket outsider = served.connect();
         send(owner, 1, restore);
-        send(stranger, 1, restore);
+        send(outsider, 1, restore);
         served.settle();
         assertEquals(1 + 4, replies(owner), "the reply and the events");
-        assertEquals(1, replies(stranger));
+        assertEquals(1, replies(outsider));
     }
 
     @Test
@@ -333,7 +333,7 @@ final class FairSharesTest {
         SlowSocket owner = connectAsTenant("127.0.0.1");
         send(owner, 1, new Request.AddWatch("/app/open", 0));
         served.settle();
-        change(new ClaimChange.Revoke("/app", "ns/app"));
+        change(new TenantChange.Revoke("/app", "ns/app"));
         served.apply(new Txn.SetData("/app/open", null, 1));
         List<String> paths = List.of("/app/open");
         send(owner, 1, new Request.SetWatches(0, paths, paths, paths, paths, paths));
@@ -343,11 +343,11 @@ final class FairSharesTest {
 
     private void setTenant(long requestsPerSecond) {
         var limits = new TenantLimits(-1, -1, requestsPerSecond, -1, -1, -1);
-        change(new ClaimChange.Claim("/app", "ns/app", List.of(TENANT), false, limits, -1));
+        change(new TenantChange.Register("/app", "ns/app", List.of(TENANT), false, limits, -1));
     }
 
-    private void change(ClaimChange change) {
-        served.apply(((ClaimChange.Decision.Propose) change.decide(served.server.tree())).txn());
+    private void change(TenantChange change) {
+        served.apply(((TenantChange.Decision.Propose) change.decide(served.server.tree())).txn());
         served.runThread();
     }
 

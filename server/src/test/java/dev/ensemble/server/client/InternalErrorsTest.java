@@ -59,7 +59,7 @@ final class InternalErrorsTest {
 
     @Test
     @DisplayName("an error while a request is refused closes only the connection of that request")
-    void aFailedRefusalClosesOnlyItsConnection() throws IOException {
+    void aFailedRejectionClosesOnlyItsConnection() throws IOException {
         try (var served = new TestClientServer(TestSettings.ONE_THREAD);
                 RawClient unlucky = served.connected();
                 RawClient writer = served.connected()) {

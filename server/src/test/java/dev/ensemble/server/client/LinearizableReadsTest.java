@@ -183,7 +183,7 @@ final class LinearizableReadsTest {
     }
 
     @Test
-    void otherValuesAreRefused() throws IOException {
+    void otherValuesAreRejected() throws IOException {
         assertEquals(Code.AUTH_FAILED.number(), ask("somewhat"));
         assertTrue(client.isClosedByServer());
     }

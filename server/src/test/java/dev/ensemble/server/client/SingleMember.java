@@ -215,10 +215,10 @@ final class SingleMember implements MemberInbox, AutoCloseable {
                     Input.SnapshotStored _,
                     Input.InstalledSnapshotLoaded _,
                     Input.RequestError _,
-                    Input.HandOver _,
+                    Input.TransferLeadership _,
                     Input.ChangeMembers _,
                     Input.RaiseFeatureLevel _,
-                    Input.ChangeClaim _,
+                    Input.ChangeTenant _,
                     Input.EditZnodes _ ->
                     throw new IllegalArgumentException("not of a client: " + input);
         }
@@ -235,7 +235,7 @@ final class SingleMember implements MemberInbox, AutoCloseable {
             var attach = new Txn.AttachSession(connect.timeoutMillis());
             apply(connect.connection(), 0, session.id(), attach, out);
         } else {
-            out.add(new Output.ConnectRefused(connect.connection()));
+            out.add(new Output.ConnectRejected(connect.connection()));
         }
     }
 

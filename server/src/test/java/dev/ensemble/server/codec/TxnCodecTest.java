@@ -80,10 +80,10 @@ public final class TxnCodecTest {
                                 new Txn.Check("/b"),
                                 new Txn.Multi(List.of(new Txn.Delete("/c"))),
                                 new Txn.SetData("/d", bytes(9), 1))),
-                new Txn.Refused(Code.NODE_EXISTS),
-                new Txn.Refused(Code.OK),
-                new Txn.Refused(Code.SYSTEM_ERROR),
-                new Txn.RefusedMulti(List.of(Code.OK, Code.NO_NODE, Code.RUNTIME_INCONSISTENCY)),
+                new Txn.Rejected(Code.NODE_EXISTS),
+                new Txn.Rejected(Code.OK),
+                new Txn.Rejected(Code.SYSTEM_ERROR),
+                new Txn.RejectedMulti(List.of(Code.OK, Code.NO_NODE, Code.RUNTIME_INCONSISTENCY)),
                 new Txn.CreateSession(30_000, new byte[16]),
                 new Txn.AttachSession(-1),
                 new Txn.CloseSession(List.of("/e1", "/e2")),
@@ -175,7 +175,7 @@ public final class TxnCodecTest {
     /// Members of the first release cannot read -1.
     @Test
     void systemErrorIsStoredAsACodeOfTheFirstRelease() throws IOException {
-        byte[] bytes = codec.encode(HEADER, new Txn.Refused(Code.SYSTEM_ERROR)).bytes();
+        byte[] bytes = codec.encode(HEADER, new Txn.Rejected(Code.SYSTEM_ERROR)).bytes();
         assertEquals(
                 Code.RUNTIME_INCONSISTENCY.number(),
                 StoreProto.StoredTxn.parseFrom(bytes).getTxn().getRefused());
@@ -208,27 +208,27 @@ public final class TxnCodecTest {
 
     /// Any bytes must give a transaction or an [IllegalArgumentException].
     @Test
-    void invalidBytesAreRefused() {
+    void invalidBytesAreRejected() {
         var random = new Random(4);
         for (int i = 0; i < 20_000; i++) {
             byte[] garbage = new byte[random.nextInt(40)];
             random.nextBytes(garbage);
-            refusedOrDecoded(garbage);
+            rejectedOrDecoded(garbage);
         }
         everyKind()
                 .forEach(txn -> {
                     byte[] good = codec.encode(HEADER, txn).bytes();
                     for (int i = 0; i < good.length; i++) {
-                        refusedOrDecoded(Arrays.copyOf(good, i));
+                        rejectedOrDecoded(Arrays.copyOf(good, i));
                         byte[] changed = good.clone();
                         changed[i] ^= (byte) (1 + random.nextInt(255));
-                        refusedOrDecoded(changed);
+                        rejectedOrDecoded(changed);
                     }
                 });
         assertThrows(IllegalArgumentException.class, () -> codec.decode(new byte[0]));
     }
 
-    private void refusedOrDecoded(byte[] bytes) {
+    private void rejectedOrDecoded(byte[] bytes) {
         try {
             assertArrayEquals(bytes, codec.decode(bytes).bytes());
         } catch (IllegalArgumentException _) {
@@ -275,7 +275,7 @@ public final class TxnCodecTest {
     }
 
     @Test
-    void unknownVersionIsRefused() {
+    void unknownVersionIsRejected() {
         byte[] bytes = codec.encode(HEADER, new Txn.Delete("/a")).bytes();
         assertEquals(1, bytes[1], "the version is the first field");
         bytes[1] = 3;

@@ -36,7 +36,7 @@ final class AdminAccessTest {
         return AdminAccess.of(file, Map.of("zookeeper.admin.serverPort", "9001"));
     }
 
-    private String refusal(String lines) {
+    private String rejection(String lines) {
         String says = assertThrows(InvalidConfig.class, () -> access(lines)).getMessage();
         return Objects.requireNonNull(says).replace(dir.toString(), "DIR");
     }
@@ -69,7 +69,7 @@ final class AdminAccessTest {
                     admin.serverPort=1 | no admin.tokenFile: the member does not accept this command. To change that, set it to the path of a new file
                     """)
     void aMemberWithoutAPortForToolsIsNamed(String line, String says) {
-        assertEquals("DIR/zoo.cfg has " + says + " and restart the member", refusal(line));
+        assertEquals("DIR/zoo.cfg has " + says + " and restart the member", rejection(line));
     }
 
     @Test
@@ -78,7 +78,7 @@ final class AdminAccessTest {
         assertEquals(
                 "ssl.quorum.keyStore.location has {myid}, and the member's id is not known: write"
                         + " it to DIR/myid",
-                refusal(HTTPS + "admin.needClientAuth=true\n"));
+                rejection(HTTPS + "admin.needClientAuth=true\n"));
         Files.writeString(dir.resolve("myid"), "2\r\n");
         var keyStore =
                 Objects.requireNonNull(access(HTTPS + "admin.needClientAuth=true\n").tls())

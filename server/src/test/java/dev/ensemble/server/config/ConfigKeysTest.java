@@ -54,7 +54,7 @@ final class ConfigKeysTest {
                             "### " + section.heading(),
                             section.keys().stream().map(ConfigKeysTest::row).toList());
         }
-        var refused = new ArrayList<String>();
+        var rejected = new ArrayList<String>();
         var unsupported = new ArrayList<String>();
         var withoutEffect = new ArrayList<String>();
         keysBySupport()
@@ -65,15 +65,15 @@ final class ConfigKeysTest {
                                     .collect(Collectors.joining(", "));
                     switch (support) {
                         case ConfigKeys.Support.Read _ -> {}
-                        case ConfigKeys.Support.RefusedUnless(String valid, String instead) ->
-                                refused.add(row(names, valid, instead));
+                        case ConfigKeys.Support.RejectedUnless(String valid, String instead) ->
+                                rejected.add(row(names, valid, instead));
                         case ConfigKeys.Support.Unsupported(String behaviour) ->
                                 unsupported.add(row(names, behaviour));
                         case ConfigKeys.Support.NotNeeded(String reason) ->
                                 withoutEffect.add(row(names, reason));
                     }
                 });
-        expected = withRows(expected, "## Rejected keys", refused);
+        expected = withRows(expected, "## Rejected keys", rejected);
         expected = withRows(expected, "## Unsupported keys", unsupported);
         expected = withRows(expected, "## Keys without effect", withoutEffect);
         assertSameText(PAGE, expected);
@@ -89,7 +89,7 @@ final class ConfigKeysTest {
 
     private static String row(ConfigKey key) {
         String valid = key.values().description();
-        if (key.values() instanceof ValidValues.Whole(int _, int _, String unit)
+        if (key.values() instanceof ValidValues.IntRange(int _, int _, String unit)
                 && !unit.isEmpty()) {
             valid += ", in " + unit;
         }
@@ -137,7 +137,7 @@ final class ConfigKeysTest {
                 });
         ConfigKeys.all()
                 .forEach((key, support) -> {
-                    if (support instanceof ConfigKeys.Support.RefusedUnless(String valid, String _)
+                    if (support instanceof ConfigKeys.Support.RejectedUnless(String valid, String _)
                             && !valid.isEmpty()) {
                         lines.add("start " + key + " words " + valid);
                     }
@@ -147,8 +147,9 @@ final class ConfigKeysTest {
 
     private static String values(ValidValues values) {
         return switch (values) {
-            case ValidValues.Whole(int least, int most, String _) -> "whole " + least + " " + most;
-            case ValidValues.Decimal(boolean isShare) -> isShare ? "share" : "decimal";
+            case ValidValues.IntRange(int least, int most, String _) ->
+                    "whole " + least + " " + most;
+            case ValidValues.Decimal(boolean isFraction) -> isFraction ? "share" : "decimal";
             case ValidValues.OneOf(List<String> words) -> "words " + String.join(" ", words);
             case ValidValues.Text _ -> "text";
         };
@@ -165,12 +166,12 @@ final class ConfigKeysTest {
     }
 
     @Test
-    void defaultsAreInForce(@TempDir Path folder) throws Exception {
-        List<Object> byDefault = settings(load(folder, ""));
+    void defaultsAreInForce(@TempDir Path directory) throws Exception {
+        List<Object> defaultValue = settings(load(directory, ""));
         for (ConfigKey key : keysThatAreAlwaysRead().toList()) {
-            if (key.byDefault() != null && !CHANGES_BY_PRESENCE.contains(key.name())) {
-                String line = key.name() + "=" + key.byDefault();
-                assertEquals(byDefault, settings(load(folder, line)), line);
+            if (key.defaultValue() != null && !CHANGES_BY_PRESENCE.contains(key.name())) {
+                String line = key.name() + "=" + key.defaultValue();
+                assertEquals(defaultValue, settings(load(directory, line)), line);
             }
         }
     }
@@ -191,7 +192,7 @@ final class ConfigKeysTest {
     }
 
     @Test
-    void onlyValidValuesAreAccepted(@TempDir Path folder) throws Exception {
+    void onlyValidValuesAreAccepted(@TempDir Path directory) throws Exception {
         for (ConfigKey key : keysThatAreAlwaysRead().toList()) {
             Samples samples = Samples.of(key.values());
             String other =
@@ -201,10 +202,10 @@ final class ConfigKeysTest {
                         default -> "";
                     };
             for (String good : samples.good()) {
-                load(folder, other + key.name() + "=" + good);
+                load(directory, other + key.name() + "=" + good);
             }
             for (String bad : samples.bad()) {
-                String message = refusal(folder, other + key.name() + "=" + bad);
+                String message = rejection(directory, other + key.name() + "=" + bad);
                 assertEquals(
                         "%s=%s is invalid: it must be %s"
                                 .formatted(key.name(), bad, key.values().description()),
@@ -213,15 +214,15 @@ final class ConfigKeysTest {
         }
     }
 
-    private static Config load(Path folder, String lines) throws IOException, InvalidConfig {
-        Path file = folder.resolve("zoo.cfg");
-        Files.writeString(file, "clientPort=0\ndataDir=%s\n%s\n".formatted(folder, lines));
+    private static Config load(Path directory, String lines) throws IOException, InvalidConfig {
+        Path file = directory.resolve("zoo.cfg");
+        Files.writeString(file, "clientPort=0\ndataDir=%s\n%s\n".formatted(directory, lines));
         return Config.load(file, OptionalInt.empty());
     }
 
-    private static String refusal(Path folder, String lines) throws IOException {
+    private static String rejection(Path directory, String lines) throws IOException {
         try {
-            load(folder, lines);
+            load(directory, lines);
             return "";
         } catch (InvalidConfig e) {
             return String.valueOf(e.getMessage());
@@ -231,12 +232,12 @@ final class ConfigKeysTest {
     private record Samples(List<String> good, List<String> bad) {
         static Samples of(ValidValues values) {
             return switch (values) {
-                case ValidValues.Whole(int least, int most, String _) ->
+                case ValidValues.IntRange(int least, int most, String _) ->
                         new Samples(
                                 List.of("" + least, "" + most),
                                 List.of("" + (least - 1L), "" + (most + 1L), "x", ""));
-                case ValidValues.Decimal(boolean isShare) ->
-                        isShare
+                case ValidValues.Decimal(boolean isFraction) ->
+                        isFraction
                                 ? new Samples(
                                         List.of("0", "0.5", "1"),
                                         List.of("-0.1", "1.1", "NaN", "x"))

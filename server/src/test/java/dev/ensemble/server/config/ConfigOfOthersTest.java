@@ -27,7 +27,7 @@ final class ConfigOfOthersTest {
         return Config.load(Files.writeString(dir.resolve("zoo.cfg"), lines), OptionalInt.of(1));
     }
 
-    private String refusal(String lines) {
+    private String rejection(String lines) {
         return Objects.requireNonNull(
                 assertThrows(InvalidConfig.class, () -> load(TICKS + lines)).getMessage());
     }
@@ -108,7 +108,7 @@ final class ConfigOfOthersTest {
 
     /// Druid and Pulsar keep their data below their working directory.
     @Test
-    void aRelativeFolder() throws Exception {
+    void aRelativeDirectory() throws Exception {
         assertEquals(
                 List.of("dataDir=var/zk is " + Path.of("var/zk").toAbsolutePath()),
                 load("dataDir=var/zk\nclientPort=2181\n").warnings());
@@ -139,9 +139,9 @@ final class ConfigOfOthersTest {
                     requireClientAuthScheme=sasl => requireClientAuthScheme=sasl is invalid: there is no such key; to admit only clients that authenticated by SASL, set sessionRequireClientSASLAuth=true instead
                     quorum.auth.enableSasl=true => quorum.auth.enableSasl=true is invalid: members authenticate each other by TLS: set sslQuorum=true, and remove the line. With a JAAS file it is accepted for a migration (docs/kerberos.md)
                     """)
-    void whatCannotWorkIsRefusedWithTheNextStep(String line, String says) {
+    void whatCannotWorkIsRejectedWithTheNextStep(String line, String says) {
         String others = line.startsWith("dataDir") ? "" : "dataDir=/d\n";
-        assertEquals(says, refusal(others + "server.1=a:2888:3888;2181\n" + line));
+        assertEquals(says, rejection(others + "server.1=a:2888:3888;2181\n" + line));
     }
 
     /// Guides for ZooKeeper 3.4 leave out the client port, which newer files have in `server.N`.
@@ -151,6 +151,6 @@ final class ConfigOfOthersTest {
                 "clientPort is not set: it must be an integer from 0 (any"
                         + " free port) to 65535; or write ;PORT at the end of"
                         + " server.1=...",
-                refusal("dataDir=/d\nserver.1=a:2888:3888\nserver.2=b:2888:3888\n"));
+                rejection("dataDir=/d\nserver.1=a:2888:3888\nserver.2=b:2888:3888\n"));
     }
 }

@@ -59,7 +59,7 @@ final class ConfigTest {
         return load("clientPort=2181\n" + lines, 0);
     }
 
-    private String refusal(String lines, int myid) {
+    private String rejection(String lines, int myid) {
         String message = assertThrows(InvalidConfig.class, () -> load(lines, myid)).getMessage();
         assertFalse(Objects.requireNonNull(message).contains("\n"), message);
         return message;
@@ -70,10 +70,10 @@ final class ConfigTest {
     void severalAddresses() throws Exception {
         String three = THREE.replace("server.2=", "server.2=[::1]:9:10|x:7:8|");
         assertNotEquals(THREE, three);
-        InvalidConfig refused = assertThrows(InvalidConfig.class, () -> load(three, 1));
+        InvalidConfig rejected = assertThrows(InvalidConfig.class, () -> load(three, 1));
         assertEquals(
                 "server.2 has several addresses: that needs multiAddress.enabled=true",
-                refused.getMessage());
+                rejected.getMessage());
         Config.Membership membership = load(three + "multiAddress.enabled=true", 1).membership();
         assertTrue(membership.multiAddress());
         QuorumConfig.Server two = membership.declared().members().get(2);
@@ -210,19 +210,19 @@ final class ConfigTest {
                     h:1:2:observer|g:1:2:participant ~ the same role
                     """,
             quoteCharacter = '`')
-    void refusesMalformedMemberLines(String value, String valid) {
-        IllegalArgumentException refused =
+    void rejectsMalformedMemberLines(String value, String valid) {
+        IllegalArgumentException rejected =
                 assertThrows(IllegalArgumentException.class, () -> MemberLine.parse("7", value));
         assertTrue(
-                Objects.requireNonNull(refused.getMessage())
+                Objects.requireNonNull(rejected.getMessage())
                         .startsWith("server.7=" + value + " is invalid: "),
-                refused.getMessage());
-        assertTrue(refused.getMessage().contains(valid), refused.getMessage());
+                rejected.getMessage());
+        assertTrue(rejected.getMessage().contains(valid), rejected.getMessage());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "255", "256", "-1", "one", ""})
-    void refusesInvalidMemberIds(String id) {
+    void rejectsInvalidMemberIds(String id) {
         assertThrows(IllegalArgumentException.class, () -> MemberLine.parse(id, "h:2888:3888"));
     }
 
@@ -286,13 +286,13 @@ final class ConfigTest {
                     group.1=1:x                      | group.1=1:x is invalid: it must be an integer from 1 to 254
                     """)
     void aBadValueIsNamedWithWhatIsValid(String line, String expected) {
-        assertEquals(expected, refusal("clientPort=2181\n" + line, 0));
+        assertEquals(expected, rejection("clientPort=2181\n" + line, 0));
     }
 
     @Test
     void aSecretIsNotRepeated() {
         String message =
-                refusal("clientPort=1\nDigestAuthenticationProvider.superDigest=hunter2", 0);
+                rejection("clientPort=1\nDigestAuthenticationProvider.superDigest=hunter2", 0);
         assertFalse(message.contains("hunter2"), message);
     }
 
@@ -300,29 +300,29 @@ final class ConfigTest {
     void missingKeysAreNamed() throws Exception {
         assertEquals(
                 "clientPort is not set: it must be an integer from 0 (any" + " free port) to 65535",
-                refusal("", 0));
+                rejection("", 0));
         assertEquals(
                 "clientPortAddress=127.0.0.1 is invalid: clientPort is not set",
-                refusal("clientPortAddress=127.0.0.1", 0));
+                rejection("clientPortAddress=127.0.0.1", 0));
         for (String limit : List.of("initLimit", "syncLimit")) {
             assertEquals(
                     limit + " is not set: with server.* it must be a number of ticks",
-                    refusal(THREE.replaceAll(limit + "=\\d+\n", ""), 1));
+                    rejection(THREE.replaceAll(limit + "=\\d+\n", ""), 1));
         }
         assertEquals(
                 "myid is not set: give --myid, or the file "
                         + dataDir.resolve("myid")
                         + " with one of [1, 2, 3]",
-                refusal(THREE, 0));
+                rejection(THREE, 0));
         // A symlink to itself exists but cannot be resolved.
         Files.createSymbolicLink(dataDir.resolve("myid"), dataDir.resolve("myid"));
-        String reason = refusal(THREE, 0);
+        String reason = rejection(THREE, 0);
         assertTrue(reason.contains("myid cannot be used"), reason);
         Files.delete(dataDir.resolve("myid"));
-        assertEquals("myid=4 is invalid: server.* declares [1, 2, 3]", refusal(THREE, 4));
+        assertEquals("myid=4 is invalid: server.* declares [1, 2, 3]", rejection(THREE, 4));
         assertEquals(
                 "server.* declares observers only: at least one member must be a participant",
-                refusal("initLimit=1\nsyncLimit=1\nserver.1=h:1:2:observer;3", 1));
+                rejection("initLimit=1\nsyncLimit=1\nserver.1=h:1:2:observer;3", 1));
         Path file = Files.writeString(dir.resolve("empty.cfg"), "clientPort=1\n");
         assertEquals(
                 "dataDir is not set: it must be the directory for data and myid",
@@ -336,8 +336,8 @@ final class ConfigTest {
     }
 
     @Test
-    void aMalformedFileIsRefused() {
-        assertTrue(refusal("clientPort=\\u12", 0).contains("malformed"));
+    void aMalformedFileIsRejected() {
+        assertTrue(rejection("clientPort=\\u12", 0).contains("malformed"));
     }
 
     @Test
@@ -350,9 +350,9 @@ final class ConfigTest {
         Files.writeString(dataDir.resolve("myid"), "two\n");
         assertEquals(
                 dataDir.resolve("myid") + "=two is invalid: it must be an integer from 1 to 254",
-                refusal(THREE, 0));
+                rejection(THREE, 0));
         assertEquals(
-                "myid=256 is invalid: it must be an integer from 1 to 254", refusal(THREE, 256));
+                "myid=256 is invalid: it must be an integer from 1 to 254", rejection(THREE, 256));
     }
 
     private Endpoint endpoint(String text) throws Exception {
@@ -364,11 +364,11 @@ final class ConfigTest {
         assertEquals(2181, endpoint(THREE + "clientPort=2181").port());
         assertEquals(
                 "clientPort=2182 is invalid: the member's own server line" + " specifies 2181",
-                refusal(THREE + "clientPort=2182", 1));
+                rejection(THREE + "clientPort=2182", 1));
         assertEquals(
                 "clientPortAddress=10.0.0.1 is invalid: the member's own"
                         + " server line specifies 0.0.0.0",
-                refusal(THREE + "clientPort=2181\nclientPortAddress=10.0.0.1", 1));
+                rejection(THREE + "clientPort=2181\nclientPortAddress=10.0.0.1", 1));
         String plain = THREE.replace(";2181", "");
         assertEquals(
                 new Endpoint("127.0.0.1", 0),
@@ -417,16 +417,17 @@ final class ConfigTest {
         assertEquals(Set.of(1, 2, 3), load(lines, 1).membership().declared().voters());
         assertEquals(
                 "server.1 must be in the file that dynamicConfigFile names, " + dynamic,
-                refusal(lines + "server.1=h:1:2", 1));
+                rejection(lines + "server.1=h:1:2", 1));
         assertTrue(
-                refusal("dynamicConfigFile=" + dir.resolve("gone"), 1).endsWith("does not exist"));
+                rejection("dynamicConfigFile=" + dir.resolve("gone"), 1)
+                        .endsWith("does not exist"));
         Files.writeString(dynamic, "");
         assertEquals(
                 "the dynamicConfigFile "
                         + dynamic
                         + " has no server.N=...: write the members into it, or remove"
                         + " the key for a standalone server",
-                refusal(lines, 1));
+                rejection(lines, 1));
     }
 
     @ParameterizedTest
@@ -452,7 +453,7 @@ final class ConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sslQuorum=false", "forceSync=yes", "quorum.auth.enableSasl=FALSE"})
-    void harmlessValuesOfRefusedKeysAreAccepted(String line) throws Exception {
+    void harmlessValuesOfRejectedKeysAreAccepted(String line) throws Exception {
         assertEquals(List.of(), alone(line).warnings());
     }
 
@@ -573,7 +574,7 @@ final class ConfigTest {
                 + " it must not be above maxSessionTimeout=60000",
         "snapshotSizeFactor=big, snapshotSizeFactor=big is invalid:" + " it must be a number",
     })
-    void anInvalidFileIsRefusedAsAWhole(String line, String says) throws Exception {
+    void anInvalidFileIsRejectedAsAWhole(String line, String says) throws Exception {
         Config running = alone("");
         String text = running.file().text() + "maxCnxns=9\n" + line + "\n";
         assertEquals(
@@ -650,7 +651,7 @@ final class ConfigTest {
                         .contains("4000 ms exceeds two thirds of minSessionTimeout=4000"),
                 distant.warnings()::toString);
 
-        String message = refusal(ensemble + "minSessionTimeout=50\nmaxSessionTimeout=100", 1);
+        String message = rejection(ensemble + "minSessionTimeout=50\nmaxSessionTimeout=100", 1);
         assertTrue(
                 message.contains("maxSessionTimeout=100 is invalid: members cannot renew"),
                 message);

@@ -49,13 +49,13 @@ final class HandWrittenConfigTest {
         return load(("dataDir=/d\nclientPort=2181\n" + lines).getBytes(UTF_8));
     }
 
-    private String refusal(byte[] bytes) {
+    private String rejection(byte[] bytes) {
         String says = assertThrows(InvalidConfig.class, () -> load(bytes)).getMessage();
         return Objects.requireNonNull(says).replace(dir.toString(), "DIR");
     }
 
-    private String refusal(String lines) {
-        return refusal(("clientPort=2181\n" + lines).getBytes(UTF_8));
+    private String rejection(String lines) {
+        return rejection(("clientPort=2181\n" + lines).getBytes(UTF_8));
     }
 
     static Stream<byte[]> savedAgain() {
@@ -88,15 +88,15 @@ final class HandWrittenConfigTest {
     }
 
     @Test
-    void aValueThatIsNotUtf8IsRefusedWithItsLine() {
+    void aValueThatIsNotUtf8IsRejectedWithItsLine() {
         assertEquals(
                 "DIR/zoo.cfg, line 3: a character is not valid UTF-8, which only comments may have;"
                         + " save the file as UTF-8",
-                refusal("# é\nclientPort=1\ndataDir=/données\n".getBytes(ISO_8859_1)));
+                rejection("# é\nclientPort=1\ndataDir=/données\n".getBytes(ISO_8859_1)));
         assertEquals(
                 "DIR/zoo.cfg, line 2 is malformed: \\u must be followed by four hexadecimal digits;"
                         + " a backslash itself is written \\\\, and a path needs none",
-                refusal("dataDir=C:\\users\\zk"));
+                rejection("dataDir=C:\\users\\zk"));
     }
 
     @ParameterizedTest
@@ -114,7 +114,7 @@ final class HandWrittenConfigTest {
                     E:\\Work\\zk            | it must be a path of this system, such as /var/lib/ensemble
                     data\\zk                | a \\ in this file must be written \\\\; the path separator is /
                     """)
-    void pathsOfShellsAndWindowsAreRefused(String value, String valid) throws Exception {
+    void pathsOfShellsAndWindowsAreRejected(String value, String valid) throws Exception {
         String home = System.getProperty("user.home");
         for (String key :
                 List.of(
@@ -126,14 +126,14 @@ final class HandWrittenConfigTest {
                         "DigestAuthenticationProvider.superPasswordFile",
                         "java.security.auth.login.config")) {
             String other = key.equals("dataDir") ? "" : "dataDir=/d\n";
-            String says = refusal(other + key + "=" + value);
+            String says = rejection(other + key + "=" + value);
             assertTrue(says.startsWith(key + "="), says);
             assertTrue(says.endsWith(" is invalid: " + valid.replace("HOME", home)), says);
         }
     }
 
     @Test
-    void anExistingFolderIsUsedAsWritten() throws Exception {
+    void anExistingDirectoryIsUsedAsWritten() throws Exception {
         Path strange = Files.createDirectories(dir.resolve("${DATA}"));
         Config config = load("dataLogDir=" + strange + "\n");
         assertEquals(strange, config.dataLogDir());
@@ -167,13 +167,13 @@ final class HandWrittenConfigTest {
                 "initLimit is not set: with server.* it must be a number of"
                         + " ticks; initialLimit is not a known key, did you mean"
                         + " initLimit?",
-                refusal(
+                rejection(
                         "dataDir="
                                 + dir
                                 + "\ninitialLimit=5\nsyncLimit=2\nserver.1=a:1:2\nserver.2=b:1:2\n"
                                 + "server.3=c:1:2\n"));
         assertTrue(
-                refusal("datadir=/d")
+                rejection("datadir=/d")
                         .endsWith("datadir is not a known key, did you mean dataDir?"));
     }
 
@@ -187,7 +187,8 @@ final class HandWrittenConfigTest {
         "requireClientAuthScheme=sasl, sessionRequireClientSASLAuth=true"
     })
     void misspeltSecurityKeysStopTheStart(String line, String says) throws Exception {
-        assertTrue(refusal("dataDir=/d\n" + line).contains(says), refusal("dataDir=/d\n" + line));
+        assertTrue(
+                rejection("dataDir=/d\n" + line).contains(says), rejection("dataDir=/d\n" + line));
         if (line.endsWith("true")) {
             load(line.replace("=true", "=false"));
         }

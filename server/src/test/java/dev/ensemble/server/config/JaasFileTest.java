@@ -43,7 +43,7 @@ final class JaasFileTest {
         return JaasFile.section(Files.write(dir.resolve("jaas.conf"), bytes), "Server");
     }
 
-    private String refusal(String text) {
+    private String rejection(String text) {
         byte[] bytes = text.getBytes(UTF_8);
         return Objects.requireNonNull(
                 assertThrows(IOException.class, () -> server(bytes)).getMessage());
@@ -82,12 +82,12 @@ final class JaasFileTest {
 
     @Test
     void messagesNameTheMistakeButNoPassword() throws IOException {
-        String typographic = refusal(TEXT.replace("plain", "\u201csecret\u201d"));
+        String typographic = rejection(TEXT.replace("plain", "\u201csecret\u201d"));
         assertEquals(
                 "the value of user_eve has typographic quotes; write it in \"...\"", typographic);
-        String comment = refusal("# users\n" + TEXT);
+        String comment = rejection("# users\n" + TEXT);
         assertTrue(comment.endsWith("; a comment starts with //, not #"), comment);
-        String semicolon = refusal(TEXT.replace("=plain;", "=secret1 secret2"));
+        String semicolon = rejection(TEXT.replace("=plain;", "=secret1 secret2"));
         assertTrue(semicolon.contains("Line 6"), semicolon);
         assertFalse(semicolon.contains("secret"), semicolon);
     }

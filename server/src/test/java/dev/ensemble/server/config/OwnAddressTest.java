@@ -21,7 +21,7 @@ import java.util.OptionalInt;
 
 /// The host that replaces `0.0.0.0` in a member's own line.
 final class OwnAddressTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static @Nullable String find(Map<String, String> dns) {
         return OwnAddress.find(
@@ -47,7 +47,7 @@ final class OwnAddressTest {
             throws Exception {
         Path file =
                 Files.writeString(
-                        folder.resolve("zoo.cfg"),
+                        directory.resolve("zoo.cfg"),
                         "dataDir=/d\nclientPort=1\ninitLimit=5\nsyncLimit=2\nserver.1=%s:3888\nserver.2=%s:3889\nserver.3=%s:3890\n"
                                 .formatted(first, second, third));
         return Config.load(file, OptionalInt.of(myid)).membership().declaration();

@@ -44,7 +44,7 @@ final class SecurityConfigTest {
         return Config.load(file, OptionalInt.empty());
     }
 
-    private String refusal(String lines) {
+    private String rejection(String lines) {
         String message = assertThrows(InvalidConfig.class, () -> load(lines)).getMessage();
         assertFalse(Objects.requireNonNull(message).contains("\n"), message);
         assertFalse(message.contains("secret"), message);
@@ -67,10 +67,11 @@ final class SecurityConfigTest {
         String own = "secureClientPortOnly=true\nclientPort=2181\n";
         assertNull(load(STORES + own).clients().endpoint());
         assertEquals(
-                "secureClientPortOnly=true is invalid: secureClientPort is not set", refusal(own));
+                "secureClientPortOnly=true is invalid: secureClientPort is not set",
+                rejection(own));
         assertEquals(
                 "secureClientPortOnly=true is invalid: client.portUnification" + " is true",
-                refusal(STORES + own + "client.portUnification=true\n"));
+                rejection(STORES + own + "client.portUnification=true\n"));
     }
 
     @Test
@@ -202,14 +203,14 @@ final class SecurityConfigTest {
                     X509AuthenticationProvider.clientCertIdType=CN|X509AuthenticationProvider.clientCertIdType=CN is invalid: it must be SAN; remove the key to use the certificate's subject
                     """)
     void aBadValueIsNamedWithWhatIsValid(String line, String expected) {
-        assertEquals(expected, refusal(STORES + line));
+        assertEquals(expected, rejection(STORES + line));
     }
 
     @Test
     void anAddressNeedsItsPort() {
         assertEquals(
                 "secureClientPortAddress=10.0.0.1 is invalid:" + " secureClientPort is not set",
-                refusal("clientPort=2181\nsecureClientPortAddress=10.0.0.1\n"));
+                rejection("clientPort=2181\nsecureClientPortAddress=10.0.0.1\n"));
     }
 
     // Authentication.
@@ -251,22 +252,22 @@ final class SecurityConfigTest {
         assertEquals(
                 "java.security.auth.login.config=/nowhere is invalid: it must"
                         + " be a JAAS file: /nowhere does not exist",
-                refusal("clientPort=2181\njava.security.auth.login.config=/nowhere\n"));
+                rejection("clientPort=2181\njava.security.auth.login.config=/nowhere\n"));
         String file = "java.security.auth.login.config=" + dir.resolve("jaas.conf");
         String other = jaas("Other { a.B required; };\n");
         assertEquals(
                 file + " is invalid: it must have a section Mine",
-                refusal(other + "sasl.serverconfig=Mine\n"));
+                rejection(other + "sasl.serverconfig=Mine\n"));
         Config clientOnly = load(other);
         assertNull(clientOnly.auth().sasl());
         assertEquals(
                 List.of(file + " has no section Server: no client can authenticate by SASL"),
                 clientOnly.warnings());
         assertTrue(
-                refusal(jaas("Server { a.B required; };\n"))
+                rejection(jaas("Server { a.B required; };\n"))
                         .contains("the section Server names a.B, where only"));
-        assertTrue(refusal(jaas("Server {\n")).startsWith(file + " is invalid: it must be"));
-        assertTrue(refusal(users() + "fips-mode=true\n").startsWith("fips-mode=true is invalid"));
+        assertTrue(rejection(jaas("Server {\n")).startsWith(file + " is invalid: it must be"));
+        assertTrue(rejection(users() + "fips-mode=true\n").startsWith("fips-mode=true is invalid"));
     }
 
     @ParameterizedTest
@@ -278,8 +279,8 @@ final class SecurityConfigTest {
                 "enforce.auth.enabled=true",
                 "authProvider.1=org.apache.zookeeper.server.auth.KeyAuthenticationProvider",
             })
-    void impossibleRequirementsAreRefused(String lines) {
-        assertTrue(refusal("clientPort=2181\n" + lines).matches(".*must (also )?be .*"));
+    void impossibleRequirementsAreRejected(String lines) {
+        assertTrue(rejection("clientPort=2181\n" + lines).matches(".*must (also )?be .*"));
     }
 
     @Test

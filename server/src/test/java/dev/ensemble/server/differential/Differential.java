@@ -12,10 +12,10 @@ final class Differential {
         ServerOptions flavour = ServerOptions.valueOf(args[0].toUpperCase(Locale.ROOT));
         long first = Long.parseLong(args[1]);
         long count = Long.parseLong(args[2]);
-        Path folder = Files.createTempDirectory("differential");
+        Path directory = Files.createTempDirectory("differential");
         int different = 0;
         long began = System.nanoTime();
-        try (var comparison = new ServerComparison(folder, flavour)) {
+        try (var comparison = new ServerComparison(directory, flavour)) {
             for (long seed = first; seed < first + count && different < 10; seed++) {
                 ServerComparison.Difference difference = comparison.compare(seed);
                 if (difference != null) {
@@ -26,7 +26,7 @@ final class Differential {
         }
         System.out.printf(
                 "%d different, in %d s; data in %s%n",
-                different, (System.nanoTime() - began) / 1_000_000_000, folder);
+                different, (System.nanoTime() - began) / 1_000_000_000, directory);
         System.exit(different == 0 ? 0 : 1);
     }
 }

@@ -16,12 +16,12 @@ import java.nio.file.Path;
 final class DifferentialIT {
     private static final int PROGRAMS = TestEffort.times(25);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @ParameterizedTest
     @EnumSource
     void clientsCannotTellTheServersApart(ServerOptions flavour) throws Exception {
-        try (var comparison = new ServerComparison(folder, flavour)) {
+        try (var comparison = new ServerComparison(directory, flavour)) {
             for (long seed = 1; seed <= PROGRAMS; seed++) {
                 ServerComparison.Difference difference = comparison.compare(seed);
                 assertNull(difference, () -> flavour + ": " + difference);

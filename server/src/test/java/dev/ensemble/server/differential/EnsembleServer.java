@@ -13,20 +13,20 @@ import java.util.OptionalInt;
 
 /// A single Ensemble server in this process.
 final class EnsembleServer implements AutoCloseable {
-    private final Path folder;
+    private final Path directory;
     private final ServerOptions flavour;
     private ServerNode node;
     private int starts;
 
-    EnsembleServer(Path folder, ServerOptions flavour) {
-        this.folder = folder;
+    EnsembleServer(Path directory, ServerOptions flavour) {
+        this.directory = directory;
         this.flavour = flavour;
     }
 
     /// Replaces the server by a new one without data, as [ReferenceServer#fresh()].
     int fresh() throws IOException {
         close();
-        Path data = Files.createDirectories(folder.resolve("ours" + ++starts));
+        Path data = Files.createDirectories(directory.resolve("ours" + ++starts));
         Path file = data.resolve("zoo.cfg");
         Files.writeString(
                 file,

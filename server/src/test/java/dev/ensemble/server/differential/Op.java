@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 ///
 /// @param text human-readable description
 /// @param relative whether the first eight bytes of the body must be replaced by the last zxid that
-///     the client has seen
+///   the client has seen
 /// @param ends whether the server closes the connection after its response, so that nothing may
-///     follow
+///   follow
 record Op(String text, int type, byte[] body, boolean relative, boolean ends) {
     static final int CLOSE = -11;
     static final int CREATE = 1;

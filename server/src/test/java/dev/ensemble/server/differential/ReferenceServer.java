@@ -23,14 +23,14 @@ import java.util.List;
 final class ReferenceServer implements AutoCloseable {
     private static final int TICK_MILLIS = 2000;
 
-    private final Path folder;
+    private final Path directory;
     private final Process process;
     private final BufferedReader out;
     private final PrintStream in;
     private int starts;
 
-    ReferenceServer(Path folder, ServerOptions flavour) throws IOException {
-        this.folder = Files.createDirectories(folder);
+    ReferenceServer(Path directory, ServerOptions flavour) throws IOException {
+        this.directory = Files.createDirectories(directory);
         List<String> command =
                 ZooKeeperJvm.command(
                         List.of(
@@ -44,7 +44,7 @@ final class ReferenceServer implements AutoCloseable {
                         ReferenceServer.class.getName());
         process =
                 new ProcessBuilder(command)
-                        .redirectError(folder.resolve("original.err").toFile())
+                        .redirectError(directory.resolve("original.err").toFile())
                         .start();
         out =
                 new BufferedReader(
@@ -64,14 +64,14 @@ final class ReferenceServer implements AutoCloseable {
     ///
     /// @return its client port
     int fresh() throws IOException {
-        in.println(Files.createDirectories(folder.resolve("original" + ++starts)));
+        in.println(Files.createDirectories(directory.resolve("original" + ++starts)));
         for (String line = out.readLine(); line != null; line = out.readLine()) {
             if (line.startsWith("port ")) {
                 return Integer.parseInt(line.substring("port ".length()));
             }
         }
         throw new IOException(
-                "the ZooKeeper server has ended; see " + folder.resolve("original.err"));
+                "the ZooKeeper server has ended; see " + directory.resolve("original.err"));
     }
 
     @Override

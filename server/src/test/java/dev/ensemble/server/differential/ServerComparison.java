@@ -56,10 +56,10 @@ final class ServerComparison implements AutoCloseable {
         }
     }
 
-    /// @param folder for the data of both servers
-    ServerComparison(Path folder, ServerOptions flavour) throws IOException {
-        original = new ReferenceServer(folder, flavour);
-        ours = new EnsembleServer(folder, flavour);
+    /// @param directory for the data of both servers
+    ServerComparison(Path directory, ServerOptions flavour) throws IOException {
+        original = new ReferenceServer(directory, flavour);
+        ours = new EnsembleServer(directory, flavour);
     }
 
     /// Returns the difference between the servers; null if there is none.

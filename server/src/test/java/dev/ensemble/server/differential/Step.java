@@ -12,7 +12,7 @@ sealed interface Step {
     /// expire.
     ///
     /// @param readOnlyByte whether the request has the read-only flag, which clients send since
-    ///     ZooKeeper 3.4
+    ///   ZooKeeper 3.4
     record Connect(int client, int timeoutMillis, boolean readOnlyByte) implements Step {}
 
     /// Reconnects to the client's session.

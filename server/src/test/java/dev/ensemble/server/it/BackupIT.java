@@ -43,7 +43,7 @@ final class BackupIT {
     /// Between the writes of the load.
     private static final int PAUSE_MILLIS = 20;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static void run(Path out, int expected, String... arguments) throws Exception {
         CommandRun run = CommandRun.of(arguments);
@@ -61,12 +61,13 @@ final class BackupIT {
 
     @Test
     void aBackupUnderLoadBecomesANewEnsemble() throws Exception {
-        Path file = folder.resolve("kept/orders.ensemble");
-        Path report = folder.resolve("report");
-        Path out = folder.resolve("out");
+        Path file = directory.resolve("kept/orders.ensemble");
+        Path report = directory.resolve("report");
+        Path out = directory.resolve("out");
         // Acknowledged writes by zxid.
         Map<String, Long> acknowledged = new ConcurrentHashMap<>();
-        try (var members = new MemberProcesses(Files.createDirectory(folder.resolve("old")), 3)) {
+        try (var members =
+                new MemberProcesses(Files.createDirectory(directory.resolve("old")), 3)) {
             members.startAll().awaitAllSynced();
             int leader = members.awaitLeader();
             int follower = leader == 1 ? 2 : 1;
@@ -77,7 +78,7 @@ final class BackupIT {
                 var stop = new CountDownLatch(1);
                 Thread load = Thread.ofPlatform().start(() -> load(client, acknowledged, stop));
                 members.await("some load", () -> acknowledged.size() > 100);
-                refusals(members, leader, follower);
+                rejections(members, leader, follower);
                 run(
                         out,
                         0,
@@ -104,7 +105,7 @@ final class BackupIT {
         assertTrue(acknowledged.values().stream().anyMatch(each -> each > zxid));
         try (var members =
                 new MemberProcesses(
-                        Files.createDirectory(folder.resolve("new")), 2, 1, List.of())) {
+                        Files.createDirectory(directory.resolve("new")), 2, 1, List.of())) {
             run(
                     out,
                     0,
@@ -191,7 +192,7 @@ final class BackupIT {
 
     /// A caller without a token gets no backup, and a leader provides one only if the caller has no
     /// choice.
-    private void refusals(MemberProcesses members, int leader, int follower) throws Exception {
+    private void rejections(MemberProcesses members, int leader, int follower) throws Exception {
         assertEquals(401, members.get(follower, "/v1/backup").statusCode());
         HttpResponse<String> led =
                 members.send(
@@ -201,19 +202,19 @@ final class BackupIT {
         assertEquals(409, led.statusCode());
         assertTrue(led.body().contains("is the leader"), led::body);
         run(
-                folder.resolve("out"),
+                directory.resolve("out"),
                 0,
                 "backup",
-                folder.resolve("of-leader.ensemble").toString(),
+                directory.resolve("of-leader.ensemble").toString(),
                 "--config",
                 members.configFile(leader).toString());
     }
 
     /// A permit allows only the caller with the matching token.
     private void assertPermitted(MemberProcesses members, int follower) throws Exception {
-        Path secret = folder.resolve("secret");
-        Path hash = folder.resolve("hash");
-        run(folder.resolve("out"), 0, "backup-secret", "" + secret, "--report", "" + hash);
+        Path secret = directory.resolve("secret");
+        Path hash = directory.resolve("hash");
+        run(directory.resolve("out"), 0, "backup-secret", "" + secret, "--report", "" + hash);
         String body = "{\"sha256\":\"" + read(hash) + "\",\"seconds\":60}";
         HttpResponse<String> permitted =
                 members.send(
@@ -223,19 +224,19 @@ final class BackupIT {
                                 .header("Authorization", bearer(members, follower))
                                 .POST(BodyPublishers.ofString(body)));
         assertEquals(200, permitted.statusCode(), permitted::body);
-        HttpResponse<String> refused =
+        HttpResponse<String> rejected =
                 members.send(
                         follower,
                         "/v1/backup",
                         HttpRequest.newBuilder()
                                 .header("Authorization", bearer(members, follower))
                                 .POST(BodyPublishers.ofString("{\"seconds\":99999}")));
-        assertEquals(400, refused.statusCode());
-        assertTrue(refused.body().contains("from 1 to 3600"), refused::body);
-        Path wrong = Files.writeString(folder.resolve("wrong"), "open, sesame");
+        assertEquals(400, rejected.statusCode());
+        assertTrue(rejected.body().contains("from 1 to 3600"), rejected::body);
+        Path wrong = Files.writeString(directory.resolve("wrong"), "open, sesame");
         String from = "http://127.0.0.1:" + members.adminPort(follower);
-        Path out = folder.resolve("out");
-        String file = folder.resolve("second.ensemble").toString();
+        Path out = directory.resolve("out");
+        String file = directory.resolve("second.ensemble").toString();
         run(out, 1, "backup", file, "--from", from, "--secret-file", "" + wrong, "--patience", "0");
         assertTrue(read(out).contains("401"), () -> read(out));
         run(out, 0, "backup", file, "--from", from, "--secret-file", "" + secret);

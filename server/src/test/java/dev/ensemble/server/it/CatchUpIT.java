@@ -55,7 +55,7 @@ final class CatchUpIT {
     private static final String KEEP =
             "log.retainMegabytes=1000000\nsnapshotSizeFactor=1000000000\n";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final AtomicLong written = new AtomicLong();
     private final CountDownLatch stop = new CountDownLatch(1);
@@ -71,7 +71,7 @@ final class CatchUpIT {
 
     @Test
     void learnersCatchUpFromTheLogOnDisk() throws Exception {
-        try (var members = new MemberProcesses(folder, 2 * AWAY + 1)) {
+        try (var members = new MemberProcesses(directory, 2 * AWAY + 1)) {
             for (int id : members.ids()) {
                 Files.writeString(members.configFile(id), KEEP, StandardOpenOption.APPEND);
             }

@@ -79,7 +79,7 @@ final class ChaosIT {
     private static final String BULK = "/bulk";
     private static final int LARGE_VALUE_BYTES = 1_000_000;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @ParameterizedTest(name = "{0} members")
     @CsvSource({"3, 19", "5, 6"})
@@ -88,8 +88,8 @@ final class ChaosIT {
         var random = new Random(seed);
         Map<Fault, Integer> done = new EnumMap<>(Fault.class);
         List<ClientHistory.Request> history;
-        try (var network = new FaultyNetwork(folder, size);
-                var members = new MemberProcesses(folder, size, network)) {
+        try (var network = new FaultyNetwork(directory, size);
+                var members = new MemberProcesses(directory, size, network)) {
             network.setDistance(1); // Far enough for early commits.
             network.start(members);
             members.useSlowDisks();
@@ -192,31 +192,31 @@ final class ChaosIT {
                 case FREEZE_LEADER -> frozen(members.awaitLeader());
                 case TERMINATE -> {
                     assertEquals(0, members.terminate(victim));
-                    goOn();
+                    awaitWrites();
                     members.start(victim);
                 }
                 case CUT_OFF -> {
                     others(victim).forEach(other -> network.cut(victim, other));
-                    goOn();
+                    awaitWrites();
                 }
                 case SILENT -> {
                     for (int other : others(victim)) {
                         network.silence(victim, other);
                         network.silence(other, victim);
                     }
-                    goOn();
+                    awaitWrites();
                 }
                 case ONE_WAY -> {
                     others(victim).forEach(other -> network.silence(victim, other));
-                    goOn();
+                    awaitWrites();
                 }
                 case CUT_ONE_LINK -> {
                     network.cut(victim, others(victim).getFirst());
-                    goOn();
+                    awaitWrites();
                 }
                 case CUT_CLIENTS -> {
                     network.cut(FaultyNetwork.CLIENT, victim);
-                    goOn();
+                    awaitWrites();
                 }
                 case FULL_DISK -> {
                     assertEquals(0, members.terminate(victim));
@@ -225,7 +225,7 @@ final class ChaosIT {
                     members.start(victim);
                     members.awaitStatus(
                             victim, "says that its disk is full", ChaosIT::saysThatItsDiskIsFull);
-                    goOn();
+                    awaitWrites();
                     assertEquals(0, members.terminate(victim));
                     members.configure(victim, "");
                     members.start(victim);
@@ -235,7 +235,7 @@ final class ChaosIT {
                 case SPLIT_READS -> shaped(new Shape(0, 20_000, 16), 0);
                 case SLOW_DISK -> {
                     members.setSyncMillis(victim, 100);
-                    goOn();
+                    awaitWrites();
                     members.setSyncMillis(victim, 0);
                 }
                 case HUNG_DISK -> hungDisk(victim);
@@ -244,7 +244,7 @@ final class ChaosIT {
             }
             network.heal();
             members.awaitAllSynced();
-            goOn();
+            awaitWrites();
         }
 
         /// Keeps the links in a shape until some large values have passed them.
@@ -256,7 +256,7 @@ final class ChaosIT {
         private void hungDisk(int id) throws Exception {
             members.setSyncMillis(id, SlowDiskMember.HANGS);
             members.await("failed readiness probe of member " + id, () -> !members.isReady(id));
-            goOn();
+            awaitWrites();
             members.setSyncMillis(id, 0);
         }
 
@@ -286,7 +286,7 @@ final class ChaosIT {
                     created++;
                 }
                 check.accept(created);
-                goOn();
+                awaitWrites();
             }
         }
 
@@ -313,7 +313,7 @@ final class ChaosIT {
 
         private void killed(int id) throws Exception {
             members.kill(id);
-            goOn();
+            awaitWrites();
             members.start(id);
         }
 
@@ -321,7 +321,7 @@ final class ChaosIT {
             members.signal(id, "STOP");
             try {
                 if (random.nextBoolean()) {
-                    goOn();
+                    awaitWrites();
                 } else {
                     // The pause may be too short for other members to notice.
                     assertFalse(
@@ -334,7 +334,7 @@ final class ChaosIT {
         }
 
         /// Waits until the clients have completed some writes despite the current fault.
-        private void goOn() throws InterruptedException {
+        private void awaitWrites() throws InterruptedException {
             workers.awaitWrites(members, 30);
         }
     }

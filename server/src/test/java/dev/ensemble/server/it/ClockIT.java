@@ -45,7 +45,7 @@ final class ClockIT {
                     Duration.ofDays(36_500),
                     Duration.ZERO);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// A member whose wall clock is off by the milliseconds in a file.
     public static final class Program {
@@ -64,7 +64,7 @@ final class ClockIT {
     @Test
     void jumpsOfTheWallClockChangeNothingButTimes() throws Exception {
         List<SharedNumber> clocks = new ArrayList<>();
-        try (var members = new MemberProcesses(folder, SIZE)) {
+        try (var members = new MemberProcesses(directory, SIZE)) {
             for (int id : members.ids()) {
                 // A busy machine may cause an election by itself, which would prove nothing.
                 Path config = members.configFile(id);
@@ -74,7 +74,7 @@ final class ClockIT {
                                 .replaceAll(
                                         "(heartbeatTimeoutMillis=).*",
                                         "$1" + "30000\nfailoverWarmup=false"));
-                Path file = folder.resolve("clock" + id);
+                Path file = directory.resolve("clock" + id);
                 clocks.add(new SharedNumber(file));
                 members.startProgram(id, Program.class, file.toString());
             }

@@ -53,11 +53,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class CuratorRecipesIT {
     static final int ROUNDS = 20;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void recipesKeepTheirGuaranteesWhileMembersAreKilled() throws Exception {
-        try (var members = new MemberProcesses(folder, 3).startAll();
+        try (var members = new MemberProcesses(directory, 3).startAll();
                 ExecutorService threads = Executors.newCachedThreadPool();
                 CuratorFramework one = curator(members);
                 CuratorFramework two = curator(members)) {

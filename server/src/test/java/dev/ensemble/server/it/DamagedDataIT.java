@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 final class DamagedDataIT {
     private static final int ZNODES = 30;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void ensembleWithAGapInEveryLogRepairsItself() throws Exception {
@@ -91,7 +91,7 @@ final class DamagedDataIT {
     }
 
     private MemberProcesses startThree() throws Exception {
-        var members = new MemberProcesses(folder, 3).startAll();
+        var members = new MemberProcesses(directory, 3).startAll();
         members.awaitAllSynced();
         return members;
     }
@@ -119,13 +119,13 @@ final class DamagedDataIT {
     @Test
     void aDiskThatWentBackInTimeBeginsAnew() throws Exception {
         byte[] data = "kept".getBytes(StandardCharsets.UTF_8);
-        try (var members = new MemberProcesses(folder, 3).startAll()) {
+        try (var members = new MemberProcesses(directory, 3).startAll()) {
             members.awaitAllSynced();
             int leader = members.awaitLeader();
             int back = members.ids().stream().filter(id -> id != leader).findFirst().orElseThrow();
             Map<?, ?> before = identity(members, back);
             members.kill(back);
-            Path copy = folder.resolve("copy");
+            Path copy = directory.resolve("copy");
             copy(members.dataDir(back), copy);
             members.start(back);
             members.awaitAllSynced();
@@ -184,7 +184,8 @@ final class DamagedDataIT {
 
     /// Also removes the checkpoint, which on a slow machine might cover the entry by now.
     private void corrupt(MemberProcesses members, int id, int znode) throws IOException {
-        Files.move(members.dataDir(id).resolve("data/state.1"), folder.resolve("checkpoint" + id));
+        Files.move(
+                members.dataDir(id).resolve("data/state.1"), directory.resolve("checkpoint" + id));
         try (var content = new RandomAccessFile(segment(members, id).toFile(), "rw")) {
             content.seek(offsetOf(members, id, znode));
             content.write('!');

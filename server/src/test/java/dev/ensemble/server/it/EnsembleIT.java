@@ -37,11 +37,11 @@ import java.util.concurrent.TimeUnit;
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class EnsembleIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void acknowledgedWritesOutliveAKillOfAllMembers() throws Exception {
-        try (var members = new MemberProcesses(folder, 3).startAll();
+        try (var members = new MemberProcesses(directory, 3).startAll();
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             members.awaitLeader();
             Set<String> acknowledged = new ConcurrentSkipListSet<>();
@@ -103,7 +103,7 @@ final class EnsembleIT {
     /// then by a snapshot, since a restarted leader has no log before its checkpoint.
     @Test
     void aMemberThatLostItsDiskRejoinsByItself() throws Exception {
-        try (var members = new MemberProcesses(folder, 3).startAll()) {
+        try (var members = new MemberProcesses(directory, 3).startAll()) {
             members.awaitAllSynced();
             byte[] data = "before".getBytes(StandardCharsets.UTF_8);
             try (ZooKeeper client = connect(members.connectString())) {
@@ -156,7 +156,7 @@ final class EnsembleIT {
 
     @Test
     void aDrainEndsServiceAndATermEndsTheProcess() throws Exception {
-        try (var members = new MemberProcesses(folder, 3).startAll()) {
+        try (var members = new MemberProcesses(directory, 3).startAll()) {
             members.awaitAllSynced();
             int id = members.awaitLeader();
             assertEquals(200, members.get(id, "/readyz").statusCode());
@@ -198,8 +198,8 @@ final class EnsembleIT {
 
     @Test
     void aWrongConfigurationIsOneLineAndExitCodeTwo() throws Exception {
-        Path file = folder.resolve("wrong.cfg");
-        Files.writeString(file, "dataDir=" + folder + "\nclientPort=no\n");
+        Path file = directory.resolve("wrong.cfg");
+        Files.writeString(file, "dataDir=" + directory + "\nclientPort=no\n");
         Process serve =
                 new ProcessBuilder(MemberProcesses.command("serve", file.toString()))
                         .redirectErrorStream(true)

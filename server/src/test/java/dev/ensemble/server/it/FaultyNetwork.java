@@ -55,7 +55,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         }
     }
 
-    private final Path folder;
+    private final Path directory;
     private final int size;
     private final List<ServerSocket> proxies = new ArrayList<>();
     private final Map<Direction, Collection<Socket>> open = new ConcurrentHashMap<>();
@@ -75,8 +75,8 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
 
     private boolean closed;
 
-    FaultyNetwork(Path folder, int size) {
-        this.folder = folder;
+    FaultyNetwork(Path directory, int size) {
+        this.directory = directory;
         this.size = size;
     }
 
@@ -117,7 +117,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         for (int to = 1; to <= size; to++) {
             hosts.append(address(id, to)).append(' ').append(host(to)).append('\n');
         }
-        Path file = folder.resolve("hosts" + id);
+        Path file = directory.resolve("hosts" + id);
         Files.writeString(file, hosts);
         return List.of("-Djdk.net.hosts.file=" + file);
     }

@@ -34,7 +34,7 @@ final class FullDiskIT {
     private static final int MEGABYTES = 256;
     private static final int ROUNDS = TestEffort.times(1);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final List<SmallVolume> volumes = new ArrayList<>();
     private int created;
@@ -42,7 +42,7 @@ final class FullDiskIT {
 
     @Test
     void membersGoOnAfterFullDisksUnderLoad() throws Exception {
-        try (var members = new MemberProcesses(folder, 3)) {
+        try (var members = new MemberProcesses(directory, 3)) {
             try {
                 for (int id : members.ids()) {
                     volumes.add(SmallVolume.mount(members.dataDir(id), MEGABYTES));

@@ -31,7 +31,7 @@ final class LockOwnerIT {
     private static final int OWNER_TIMEOUT_MILLIS = 6000;
     private static final int RIVAL_TIMEOUT_MILLIS = 60_000;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// A client that considers its session alive until it learns that its connection is lost.
     private static final class Client implements AutoCloseable {
@@ -83,8 +83,8 @@ final class LockOwnerIT {
     @Test
     void theOwnerIsToldBeforeAnotherClientGetsTheLock() throws Exception {
         int rounds = Integer.getInteger("ensemble.lockRounds", TestEffort.times(2));
-        try (var network = new FaultyNetwork(folder, 3);
-                var members = new MemberProcesses(folder, 3, network)) {
+        try (var network = new FaultyNetwork(directory, 3);
+                var members = new MemberProcesses(directory, 3, network)) {
             network.start(members);
             members.startAll().awaitAllSynced();
             for (int round = 1; round <= rounds; round++) {

@@ -57,12 +57,12 @@ final class MalformedInputIT {
                     "-XX:+ExitOnOutOfMemoryError",
                     "-Dio.netty.leakDetection.level=paranoid");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void malformedFramesEndOnlyTheirConnection(int size) throws Exception {
-        try (var members = new MemberProcesses(folder, size, OPTIONS);
+        try (var members = new MemberProcesses(directory, size, OPTIONS);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int id : members.ids()) {
                 Files.writeString(

@@ -23,11 +23,11 @@ import java.util.Objects;
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MemberConfigReloadIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void runningMembersApplyAChangedFile() throws Exception {
-        try (var members = new MemberProcesses(folder, 3).startAll()) {
+        try (var members = new MemberProcesses(directory, 3).startAll()) {
             members.awaitAllSynced();
             try (ZooKeeper client = connect(members.connectString())) {
                 client.create("/e", new byte[1], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);

@@ -37,7 +37,7 @@ public final class MemberProcesses extends Processes {
     private static final String MAIN = "dev.ensemble.server.tool.Main";
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private final Path folder;
+    private final Path directory;
     private final int founders;
     private final int[] ports;
     private final List<String> options;
@@ -72,34 +72,34 @@ public final class MemberProcesses extends Processes {
         }
     }
 
-    /// @param folder for the members' data and logs
-    public MemberProcesses(Path folder, int size) throws IOException {
-        this(folder, size, size, List.of());
+    /// @param directory for the members' data and logs
+    public MemberProcesses(Path directory, int size) throws IOException {
+        this(directory, size, size, List.of());
     }
 
     /// @param options for the JVM of each member
-    MemberProcesses(Path folder, int size, List<String> options) throws IOException {
-        this(folder, size, size, options);
+    MemberProcesses(Path directory, int size, List<String> options) throws IOException {
+        this(directory, size, size, options);
     }
 
     /// @param founders number of members, starting at 1, that form the ensemble; the others know
-    ///     them and may join later
-    public MemberProcesses(Path folder, int size, int founders, List<String> options)
+    ///   them and may join later
+    public MemberProcesses(Path directory, int size, int founders, List<String> options)
             throws IOException {
-        this(folder, size, founders, options, new OneAddress());
+        this(directory, size, founders, options, new OneAddress());
     }
 
-    MemberProcesses(Path folder, int size, Network network) throws IOException {
-        this(folder, size, size, List.of(), network);
+    MemberProcesses(Path directory, int size, Network network) throws IOException {
+        this(directory, size, size, List.of(), network);
     }
 
     private MemberProcesses(
-            Path folder, int size, int founders, List<String> options, Network network)
+            Path directory, int size, int founders, List<String> options, Network network)
             throws IOException {
         super(size);
         this.network = network;
         this.options = options;
-        this.folder = folder;
+        this.directory = directory;
         this.founders = founders;
         this.ports = FreePorts.take(size * 3);
         for (int id : ids()) {
@@ -122,16 +122,16 @@ public final class MemberProcesses extends Processes {
     }
 
     Path dataDir(int id) {
-        return folder.resolve("data" + id);
+        return directory.resolve("data" + id);
     }
 
     public Path configFile(int id) {
-        return folder.resolve("zoo" + id + ".cfg");
+        return directory.resolve("zoo" + id + ".cfg");
     }
 
     @Override
     Path logFile(int id) {
-        return folder.resolve("member" + id + ".log");
+        return directory.resolve("member" + id + ".log");
     }
 
     /// Sets additional lines of a member's configuration, which replace those set before.
@@ -150,7 +150,7 @@ public final class MemberProcesses extends Processes {
         text.append("clientPortAddress=127.0.0.1\nmaxSessionTimeout=600000\n");
         text.append("admin.serverAddress=127.0.0.1\n");
         text.append("admin.serverPort=").append(adminPort(id)).append('\n');
-        text.append("admin.tokenFile=").append(folder.resolve("token" + id)).append('\n');
+        text.append("admin.tokenFile=").append(directory.resolve("token" + id)).append('\n');
         text.append("4lw.commands.whitelist=*\n");
         for (int other : ids()) {
             if (other <= founders || other == id) {
@@ -171,7 +171,7 @@ public final class MemberProcesses extends Processes {
     }
 
     public Path tokenFile(int id) {
-        return folder.resolve("token" + id);
+        return directory.resolve("token" + id);
     }
 
     public MemberProcesses startAll() throws IOException {
@@ -201,7 +201,7 @@ public final class MemberProcesses extends Processes {
     }
 
     private Path syncMillisFile(int id) {
-        return folder.resolve("sync-millis" + id);
+        return directory.resolve("sync-millis" + id);
     }
 
     /// Sets additional JVM options of one member from its next start on.

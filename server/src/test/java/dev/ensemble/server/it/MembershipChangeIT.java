@@ -44,7 +44,7 @@ final class MembershipChangeIT {
     /// Pause after each write: starting members need the CPUs.
     private static final int PAUSE_MILLIS = 10;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// A client that writes until it is stopped.
     private static final class Writer {
@@ -169,8 +169,8 @@ final class MembershipChangeIT {
     }
 
     @Test
-    void aHandOverFailsNoRequest() throws Exception {
-        try (var members = new MemberProcesses(folder, 3).startAll();
+    void aTransferFailsNoRequest() throws Exception {
+        try (var members = new MemberProcesses(directory, 3).startAll();
                 ExecutorService threads = Executors.newCachedThreadPool();
                 var writers = new Writers(threads)) {
             members.awaitAllSynced();
@@ -190,9 +190,10 @@ final class MembershipChangeIT {
             Integer leader = members.awaitLeader();
             int follower = leader % 3 + 1;
             members.awaitStatus(follower, "follows", status -> leader.equals(status.get("leader")));
-            HttpResponse<String> refused = post(members, follower, "/v1/leadership:transfer", "{}");
-            assertEquals(503, refused.statusCode(), refused.body());
-            Object said = JSON.std.mapFrom(refused.body()).get("leader");
+            HttpResponse<String> rejected =
+                    post(members, follower, "/v1/leadership:transfer", "{}");
+            assertEquals(503, rejected.statusCode(), rejected.body());
+            Object said = JSON.std.mapFrom(rejected.body()).get("leader");
             assertEquals(leader, said);
 
             for (long nanos : writers.stop()) {
@@ -220,7 +221,7 @@ final class MembershipChangeIT {
     /// Members join and leave, including the founder.
     @Test
     void growsAndShrinksUnderLoad() throws Exception {
-        try (var members = new MemberProcesses(folder, 5, 1, List.of());
+        try (var members = new MemberProcesses(directory, 5, 1, List.of());
                 ExecutorService threads = Executors.newCachedThreadPool();
                 var writers = new Writers(threads)) {
             members.start(1);
@@ -279,7 +280,7 @@ final class MembershipChangeIT {
     /// of the change even if no write follows it.
     @Test
     void theLastVoterComesBackAlone() throws Exception {
-        try (var members = new MemberProcesses(folder, 3).startAll()) {
+        try (var members = new MemberProcesses(directory, 3).startAll()) {
             members.awaitAllSynced();
             int last = members.awaitLeader();
             List<Integer> leaving = new ArrayList<>(members.ids());

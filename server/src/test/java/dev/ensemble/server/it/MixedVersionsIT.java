@@ -36,12 +36,12 @@ final class MixedVersionsIT {
     private static final int WORKERS = 6;
     private static final int WRITES = 10 * WORKERS;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @ParameterizedTest
     @MethodSource("releasedBuilds")
     void membersUpgradeAndGoBackBeforeTheFeatureLevelRises(String before) throws Exception {
-        try (var members = new MemberProcesses(folder, 3)) {
+        try (var members = new MemberProcesses(directory, 3)) {
             for (int id : members.ids()) {
                 members.configure(
                         id, "reconfigEnabled=true\nskipACL=yes\nadmin.tokenMayWrite=true\n");
@@ -117,8 +117,8 @@ final class MixedVersionsIT {
     }
 
     static List<String> releasedBuilds() throws Exception {
-        URI folder = Objects.requireNonNull(MixedVersionsIT.class.getResource(BUILDS)).toURI();
-        try (Stream<Path> files = Files.list(Path.of(folder))) {
+        URI directory = Objects.requireNonNull(MixedVersionsIT.class.getResource(BUILDS)).toURI();
+        try (Stream<Path> files = Files.list(Path.of(directory))) {
             return files.map(Path::toString)
                     .filter(each -> each.endsWith(".jar"))
                     .sorted()

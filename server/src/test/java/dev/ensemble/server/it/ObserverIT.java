@@ -40,11 +40,11 @@ final class ObserverIT {
     /// Number of checks that find no leader. An election takes less time than one of them.
     private static final int LOOKS = 100;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void observesAndVotesWhenPromoted() throws Exception {
-        try (var members = new MemberProcesses(folder, OBSERVER, OBSERVER - 1, List.of())) {
+        try (var members = new MemberProcesses(directory, OBSERVER, OBSERVER - 1, List.of())) {
             members.startAll();
             members.awaitLeader();
             reconfigure(members, "observer");

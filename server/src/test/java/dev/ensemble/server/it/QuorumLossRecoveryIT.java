@@ -29,12 +29,12 @@ import java.util.Map;
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class QuorumLossRecoveryIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void oneSurvivorGoesOnAndTheOthersFollow() throws Exception {
         byte[] data = "kept".getBytes(StandardCharsets.UTF_8);
-        try (var members = new MemberProcesses(folder, 3)) {
+        try (var members = new MemberProcesses(directory, 3)) {
             for (int id : members.ids()) {
                 members.configure(id, "ensembleId=orders\n");
             }
@@ -96,7 +96,7 @@ final class QuorumLossRecoveryIT {
     @Test
     void aClientThatSawLaterEpochsIsServed() throws Exception {
         byte[] data = "kept".getBytes(StandardCharsets.UTF_8);
-        try (var members = new MemberProcesses(folder, 3)) {
+        try (var members = new MemberProcesses(directory, 3)) {
             for (int id : members.ids()) {
                 members.configure(id, "ensembleId=orders\n");
             }
@@ -127,7 +127,7 @@ final class QuorumLossRecoveryIT {
 
     @Test
     void aWrongDecisionEndsTheStart() throws Exception {
-        try (var members = new MemberProcesses(folder, 3)) {
+        try (var members = new MemberProcesses(directory, 3)) {
             members.start(1, "--recovery", "once,1,7");
             assertEquals(ExitCode.INVALID_INVOCATION.number(), members.exitCode(1));
             members.start(2, "--recovery", "once,1,0x7");

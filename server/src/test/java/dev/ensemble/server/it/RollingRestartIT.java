@@ -22,11 +22,11 @@ final class RollingRestartIT {
     /// Default of an installation. `ServerJvm` switches the warm-up off in other tests.
     private static final List<String> WARM = List.of("-Dzookeeper.failoverWarmup=true");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void clientsSeeNothingButClosedConnections() throws Exception {
-        try (var members = new MemberProcesses(folder, 3, WARM).startAll()) {
+        try (var members = new MemberProcesses(directory, 3, WARM).startAll()) {
             members.awaitAllSynced();
             try (var workers = new CheckedClients(WORKERS, members.connectString())) {
                 workers.awaitWrites(members, WRITES);

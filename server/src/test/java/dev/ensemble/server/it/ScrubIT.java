@@ -26,11 +26,11 @@ import java.util.stream.Stream;
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class ScrubIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void runningServerRepairsEveryKindOfFile() throws Exception {
-        try (var members = new MemberProcesses(folder, 1).startAll()) {
+        try (var members = new MemberProcesses(directory, 1).startAll()) {
             members.awaitLeader();
             try (ZooKeeper client = connect(members.clientPort(1))) {
                 for (int i = 0; i < 20; i++) {

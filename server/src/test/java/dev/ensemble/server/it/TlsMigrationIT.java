@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.tls.TestAuthority;
+import dev.ensemble.server.tls.TestCa;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -51,7 +51,7 @@ final class TlsMigrationIT {
     private static final int PAUSE_MILLIS = 200;
     private static final char[] PASSWORD = "secret".toCharArray();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// A client of one member that writes its own znode repeatedly.
     private static final class Writer {
@@ -112,24 +112,24 @@ final class TlsMigrationIT {
 
     private String stores(int id) {
         return "ssl.quorum.keyStore.location="
-                + folder.resolve("zk-" + id + ".crt")
+                + directory.resolve("zk-" + id + ".crt")
                 + "\nssl.quorum.trustStore.location="
-                + folder.resolve("ca.pem")
+                + directory.resolve("ca.pem")
                 + "\nsslQuorumReloadCertFiles=true\n";
     }
 
     @Test
     void noWriteFailsOnTheWayToTls() throws Exception {
-        var authority = new TestAuthority("all");
-        authority.pem(folder.resolve("ca.pem"));
-        authority.trustStore(folder.resolve("ca.p12"), "PKCS12", "secret");
-        authority.issue("CN=test", "ip:127.0.0.1").store(own(), "PKCS12", "secret");
+        var ca = new TestCa("all");
+        ca.pem(directory.resolve("ca.pem"));
+        ca.trustStore(directory.resolve("ca.p12"), "PKCS12", "secret");
+        ca.issue("CN=test", "ip:127.0.0.1").store(own(), "PKCS12", "secret");
         for (int id = 1; id <= SIZE; id++) {
-            authority.issue("CN=zk-" + id, "ip:127.0.0.1").pair(folder, "zk-" + id);
+            ca.issue("CN=zk-" + id, "ip:127.0.0.1").pair(directory, "zk-" + id);
         }
         List<Writer> writers = new ArrayList<>();
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (var members = new MemberProcesses(folder, SIZE).startAll()) {
+        try (var members = new MemberProcesses(directory, SIZE).startAll()) {
             members.awaitAllSynced();
             List<Future<Integer>> counts = new ArrayList<>();
             for (int id : members.ids()) {
@@ -152,7 +152,7 @@ final class TlsMigrationIT {
                 assertTrue(closesPlaintext(members.peerPort(id)));
             }
             // Members use new certificates without a restart.
-            authority.issue("CN=zk-new", "ip:127.0.0.1").pair(folder, "zk-1");
+            ca.issue("CN=zk-new", "ip:127.0.0.1").pair(directory, "zk-1");
             members.await(
                     "new certificate", () -> speaker(members.peerPort(1)).equals("CN=zk-new"));
             for (Writer writer : writers) {
@@ -196,7 +196,7 @@ final class TlsMigrationIT {
     }
 
     private Path own() {
-        return folder.resolve("test.p12");
+        return directory.resolve("test.p12");
     }
 
     private KeyStore store(Path file) throws Exception {
@@ -213,7 +213,7 @@ final class TlsMigrationIT {
             var keys = KeyManagerFactory.getInstance("PKIX");
             keys.init(store(own()), PASSWORD);
             var trusted = TrustManagerFactory.getInstance("PKIX");
-            trusted.init(store(folder.resolve("ca.p12")));
+            trusted.init(store(directory.resolve("ca.p12")));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys.getKeyManagers(), trusted.getTrustManagers(), null);
             try (var socket =

@@ -33,11 +33,11 @@ import java.util.stream.Stream;
 final class UndoIT {
     private static final int ITEMS = 1500;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void deleteAllIsUndoneThroughAFollowerAfterAChangeOfLeader() throws Exception {
-        try (var members = new MemberProcesses(folder, 3)) {
+        try (var members = new MemberProcesses(directory, 3)) {
             for (int id : members.ids()) {
                 members.configure(id, "admin.tokenMayWrite=true\naudit.enable=true\n");
             }

@@ -24,21 +24,21 @@ import java.util.Map;
 public final class ZooKeeperProcesses extends Processes {
     private static final int ANSWER_MILLIS = 2000;
 
-    private final Path folder;
+    private final Path directory;
     private final int[] ports;
 
     /// Options and class path of the JVM; null for those of [ZooKeeperJvm].
     private @Nullable List<String> jvm;
 
-    /// @param folder for the members' data and logs
-    public ZooKeeperProcesses(Path folder, int size) throws IOException {
+    /// @param directory for the members' data and logs
+    public ZooKeeperProcesses(Path directory, int size) throws IOException {
         super(size);
-        this.folder = folder;
+        this.directory = directory;
         this.ports = FreePorts.take(size * 3);
         for (int id : ids()) {
             Files.writeString(
                     Files.createDirectories(dataDir(id)).resolve("myid"), Integer.toString(id));
-            Files.writeString(folder.resolve("zoo" + id + ".cfg"), config(id));
+            Files.writeString(directory.resolve("zoo" + id + ".cfg"), config(id));
         }
     }
 
@@ -56,7 +56,7 @@ public final class ZooKeeperProcesses extends Processes {
     /// Adds lines to the configuration of every server, from its next start on.
     public void configure(String more) throws IOException {
         for (int id : ids()) {
-            Files.writeString(folder.resolve("zoo" + id + ".cfg"), config(id) + more);
+            Files.writeString(directory.resolve("zoo" + id + ".cfg"), config(id) + more);
         }
     }
 
@@ -84,7 +84,7 @@ public final class ZooKeeperProcesses extends Processes {
     }
 
     private Path dataDir(int id) {
-        return folder.resolve("original" + id);
+        return directory.resolve("original" + id);
     }
 
     @Override
@@ -103,7 +103,7 @@ public final class ZooKeeperProcesses extends Processes {
 
     /// Starts a server with further options of its JVM.
     public void start(int id, List<String> options) throws IOException {
-        String config = folder.resolve("zoo" + id + ".cfg").toString();
+        String config = directory.resolve("zoo" + id + ".cfg").toString();
         if (jvm == null) {
             run(id, ZooKeeperJvm.command(options, ZooKeeperJvm.MAIN, config));
         } else {
@@ -117,7 +117,7 @@ public final class ZooKeeperProcesses extends Processes {
 
     @Override
     Path logFile(int id) {
-        return folder.resolve("original" + id + ".log");
+        return directory.resolve("original" + id + ".log");
     }
 
     @Override

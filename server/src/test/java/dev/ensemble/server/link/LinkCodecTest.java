@@ -121,11 +121,11 @@ final class LinkCodecTest {
                         new Message.Ack(ZXID),
                         new Message.Ping(9, ZXID, true, List.of("a reason", "another"), true, -1),
                         new Message.Pong(9, true, Long.MIN_VALUE),
-                        new Message.HandOver(254, 0x100000002L),
+                        new Message.TransferLeadership(254, 0x100000002L),
                         new Message.Rejected("not you"),
                         new Message.ForwardConnect(1, 0, 4000, new byte[16], false),
                         new Message.ForwardConnect(1, 7, 4000, new byte[16], true),
-                        new Message.ConnectRefused(1),
+                        new Message.ConnectRejected(1),
                         new Message.SyncRequest(-2),
                         new Message.SyncReply(-2, ZXID),
                         new Message.TreeDigest(ZXID, -5, true, 1),
@@ -271,7 +271,7 @@ final class LinkCodecTest {
     }
 
     @Test
-    void refusesWhatItDoesNotKnow() {
+    void rejectsWhatItDoesNotKnow() {
         Frame nothing = Frame.newBuilder().setIncarnation(1).build();
         assertThrows(IllegalArgumentException.class, () -> CODEC.decode(nothing));
         Frame negative =
@@ -283,7 +283,7 @@ final class LinkCodecTest {
     }
 
     @Test
-    void refusesALengthBeforeItAllocates() {
+    void rejectsALengthBeforeItAllocates() {
         for (int length : new int[] {-1, Integer.MIN_VALUE, LinkFrameDecoder.MAX_HELLO_BYTES + 1}) {
             var channel = new EmbeddedChannel(new LinkFrameDecoder());
             ByteBuf four = Unpooled.buffer().writeInt(length);
@@ -294,11 +294,11 @@ final class LinkCodecTest {
     /// For any bytes, the decoder returns a frame, waits for more or throws an exception that
     /// closes the connection.
     @Test
-    void damagedFramesAreRefusedOrUnderstood() {
+    void damagedFramesAreRejectedOrUnderstood() {
         var random = new Random(20261121);
         List<byte[]> samples = new ArrayList<>();
         messages().forEach(message -> samples.add(CODEC.encode(1, 2, message).toByteArray()));
-        int refused = 0;
+        int rejected = 0;
         int understood = 0;
         for (int i = 0; i < 40_000; i++) {
             byte[] bytes = samples.get(random.nextInt(samples.size())).clone();
@@ -318,10 +318,10 @@ final class LinkCodecTest {
                 understood++;
             } catch (IllegalArgumentException | InvalidProtocolBufferException _) {
                 assertNull(hot);
-                refused++;
+                rejected++;
             }
         }
-        assertTrue(refused > 1000 && understood > 1000, refused + " and " + understood);
+        assertTrue(rejected > 1000 && understood > 1000, rejected + " and " + understood);
     }
 
     private static FastPathCodec.@Nullable Received readHot(byte[] bytes) {

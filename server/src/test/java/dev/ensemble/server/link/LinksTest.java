@@ -460,7 +460,7 @@ final class LinksTest {
     }
 
     @Test
-    void anotherEnsembleIsRefused() throws Exception {
+    void anotherEnsembleIsRejected() throws Exception {
         Node one = new Node(1);
         Node two =
                 new Node(
@@ -473,7 +473,7 @@ final class LinksTest {
     }
 
     @Test
-    void anotherMemberThanTheOneDialedIsRefused() throws Exception {
+    void anotherMemberThanTheOneDialedIsRejected() throws Exception {
         Node one = new Node(1);
         Node two = new Node(2);
         one.links.setPeers(Map.of(3, two.address()));
@@ -484,7 +484,7 @@ final class LinksTest {
     }
 
     @Test
-    void aSecondMemberOfTheSameIdIsRefusedWhileTheFirstLives() throws Exception {
+    void aSecondMemberOfTheSameIdIsRejectedWhileTheFirstLives() throws Exception {
         Node[] pair = linked();
         Node twin =
                 new Node(
@@ -511,7 +511,7 @@ final class LinksTest {
     }
 
     @Test
-    void aDiskThatWentBackInTimeIsRefused() throws Exception {
+    void aDiskThatWentBackInTimeIsRejected() throws Exception {
         Node[] pair = linked();
         pair[1].links.close();
         assertInstanceOf(Event.LinkDown.class, pair[0].next());
@@ -538,7 +538,7 @@ final class LinksTest {
     /// A disk that was rolled back by one start reaches the same start number again. Only the
     /// process id distinguishes the two.
     @Test
-    void anotherProcessWithAsManyStartsIsRefused() throws Exception {
+    void anotherProcessWithAsManyStartsIsRejected() throws Exception {
         Node[] pair = linked();
         pair[1].links.close();
         assertInstanceOf(Event.LinkDown.class, pair[0].next());
@@ -551,7 +551,7 @@ final class LinksTest {
 
     /// The next start of the copy has the start number that the running member has reached.
     @Test
-    void aCopyOfTheDiskOfARunningMemberIsRefused() throws Exception {
+    void aCopyOfTheDiskOfARunningMemberIsRejected() throws Exception {
         Node[] pair = linked();
         Hello copied = pair[1].hello;
         Hello started = counted(copied, copied.starts() + 1);
@@ -726,7 +726,7 @@ final class LinksTest {
         pair[0].links.send(2, 5, new Message.Ack(2));
         pair[0].links.flush();
         assertEquals(new Event.Received(1, 101, 5, new Message.Ack(1)), pair[1].next());
-        assertEquals(new Event.Received(1, 101, 5, refused(11, 12, 13)), pair[1].next());
+        assertEquals(new Event.Received(1, 101, 5, rejected(11, 12, 13)), pair[1].next());
         assertEquals(new Event.Received(1, 101, 5, new Message.Ack(2)), pair[1].next());
         assertEquals("Multi", pair[0].failedRequests.poll());
     }
@@ -766,12 +766,12 @@ final class LinksTest {
                                             .setEpoch(1)
                                             .setForward(unknown)
                                             .build()));
-            assertEquals(new Event.Received(7, 777, 1, refused(11, 12, 13)), nine.next());
+            assertEquals(new Event.Received(7, 777, 1, rejected(11, 12, 13)), nine.next());
             assertEquals("Forward", nine.failedRequests.poll());
         }
     }
 
-    private static Message refused(long sequence, long session, long attachZxid) {
+    private static Message rejected(long sequence, long session, long attachZxid) {
         return new Message.Forward(
                 sequence, session, attachZxid, Request.MalformedWrite.INTERNAL_ERROR, List.of());
     }

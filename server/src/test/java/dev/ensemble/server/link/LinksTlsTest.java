@@ -10,7 +10,7 @@ import dev.ensemble.server.Pause;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.tls.ClientAuth;
 import dev.ensemble.server.tls.PeerTls;
-import dev.ensemble.server.tls.TestAuthority;
+import dev.ensemble.server.tls.TestCa;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsSettings;
 import dev.ensemble.server.zab.Event;
@@ -41,15 +41,15 @@ final class LinksTlsTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private static final String HERE = "ip:127.0.0.1";
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     private final List<AutoCloseable> open = new ArrayList<>();
-    private TestAuthority authority;
+    private TestCa ca;
 
     @BeforeEach
-    void makeAuthority() throws Exception {
-        authority = new TestAuthority("authority");
-        authority.pem(folder.resolve("trusted.pem"));
+    void makeCa() throws Exception {
+        ca = new TestCa("authority");
+        ca.pem(directory.resolve("trusted.pem"));
     }
 
     @AfterEach
@@ -128,10 +128,9 @@ final class LinksTlsTest {
         }
     }
 
-    private PeerTls tls(TestAuthority.Issued issued, boolean dials, boolean plain)
-            throws Exception {
+    private PeerTls tls(TestCa.Issued issued, boolean dials, boolean plain) throws Exception {
         String name = issued.certificate().getSerialNumber().toString();
-        return tls(issued.pem(folder.resolve(name + ".pem")), dials, plain);
+        return tls(issued.pem(directory.resolve(name + ".pem")), dials, plain);
     }
 
     private PeerTls tls(Path keys, boolean dials, boolean plain) throws Exception {
@@ -143,7 +142,7 @@ final class LinksTlsTest {
                                         "ssl.quorum.keyStore.", keys, "PEM", null, null),
                                 new TlsSettings.Store(
                                         "ssl.quorum.trustStore.",
-                                        folder.resolve("trusted.pem"),
+                                        directory.resolve("trusted.pem"),
                                         "PEM",
                                         null,
                                         null),
@@ -161,7 +160,7 @@ final class LinksTlsTest {
     }
 
     private PeerTls only(String subject, String name) throws Exception {
-        return tls(authority.issue(subject, name), true, false);
+        return tls(ca.issue(subject, name), true, false);
     }
 
     private static void join(Node one, Node two) {
@@ -223,7 +222,7 @@ final class LinksTlsTest {
     }
 
     @Test
-    void aCertificateOfTheSameAuthorityIsNotEnough() throws Exception {
+    void aCertificateOfTheSameCaIsNotEnough() throws Exception {
         Node one = new Node(1, only("CN=one", HERE));
         Node client = new Node(2, only("CN=client", "dns:client-17.example"));
         join(one, client);
@@ -252,15 +251,15 @@ final class LinksTlsTest {
         joining.links.setPeers(Map.of(1, one.address()));
         assertInstanceOf(Event.LinkUp.class, one.next());
         assertInstanceOf(Event.LinkUp.class, joining.next());
-        Node stranger = new Node(3, only("CN=three", "dns:client-17.example"));
-        stranger.links.setPeers(Map.of(1, one.address()));
+        Node outsider = new Node(3, only("CN=three", "dns:client-17.example"));
+        outsider.links.setPeers(Map.of(1, one.address()));
         awaitWarning(one, 3, "which is not in the configuration");
     }
 
     @Test
-    void anotherAuthorityIsRefused() throws Exception {
+    void anotherCaIsRejected() throws Exception {
         Node one = new Node(1, only("CN=one", HERE));
-        TestAuthority another = new TestAuthority("authority");
+        TestCa another = new TestCa("authority");
         Node two = new Node(2, tls(another.issue("CN=two", HERE), true, false));
         join(one, two);
         awaitWarning(one, 2, "the TLS handshake failed: ");
@@ -269,13 +268,13 @@ final class LinksTlsTest {
     }
 
     @Test
-    void plaintextIsRefusedUnlessBothAreAccepted() throws Exception {
+    void plaintextIsRejectedUnlessBothAreAccepted() throws Exception {
         Node one = new Node(1, only("CN=one", HERE));
         Node plain = new Node(2, PeerTls.NONE);
         join(one, plain);
         awaitWarning(one, 2, "the TLS handshake failed: ");
         assertTrue(one.events.isEmpty() && plain.events.isEmpty());
-        Node both = new Node(3, tls(authority.issue("CN=three", HERE), true, true));
+        Node both = new Node(3, tls(ca.issue("CN=three", HERE), true, true));
         plain.links.setPeers(Map.of(3, both.address()));
         assertInstanceOf(Event.LinkUp.class, both.next());
         assertInstanceOf(Event.LinkUp.class, plain.next());

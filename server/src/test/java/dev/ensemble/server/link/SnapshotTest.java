@@ -116,17 +116,17 @@ final class SnapshotTest {
     }
 
     @Test
-    void anUnpromisedSnapshotIsRefused() {
-        String text = refusal(LEARNER, EPOCH, tree.zxid() - 1);
+    void anUnpromisedSnapshotIsRejected() {
+        String text = rejection(LEARNER, EPOCH, tree.zxid() - 1);
         assertTrue(text.contains("no snapshot of 0x"), text);
-        text = refusal(LEARNER, EPOCH + 1, tree.zxid());
+        text = rejection(LEARNER, EPOCH + 1, tree.zxid());
         assertTrue(text.contains("no snapshot of"), text);
         var other = new Hello(Hello.PROTOCOL, "f", 2, 102, 1, MemberIdentity.State.MEMBER, "r");
-        text = refusal(other, EPOCH, tree.zxid());
+        text = rejection(other, EPOCH, tree.zxid());
         assertTrue(text.contains("belongs to ensemble f"), text);
     }
 
-    private String refusal(Hello who, long epoch, long zxid) {
+    private String rejection(Hello who, long epoch, long zxid) {
         SnapshotFetch fetch = fetch(leader.port(), who, epoch, zxid);
         return String.valueOf(
                 assertThrows(IOException.class, () -> fetch.run(_ -> {})).getMessage());
@@ -228,7 +228,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void damagedChunksAreRefused() {
+    void damagedChunksAreRejected() {
         Map<String, UnaryOperator<List<PeerProto.Chunk>>> damages =
                 Map.of(
                         "checksum",

@@ -26,7 +26,7 @@ class LinkThreadLimitTest {
         long beganProcessorTime = limit.begin(began);
         now += nanos;
         processorTime += usedNanos;
-        limit.turned(began, beganProcessorTime);
+        limit.recordTurn(began, beganProcessorTime);
     }
 
     @Test

@@ -71,7 +71,7 @@ final class OldVersionsTest {
         try (var member = filled(directory)) {
             List<Throwable> failures = new CopyOnWriteArrayList<>();
             var flusher =
-                    new StateFlusher(
+                    new Checkpointer(
                             member.store, 64 << 20, 60, new SplittableRandom(1), 0, failures::add);
             OldVersions versions = member.store.oldVersions();
             member.submit(new Txn.Delete("/99"));
@@ -166,10 +166,10 @@ final class OldVersionsTest {
     @Test
     void versionIsDroppedIfTheDiskHasNoSpaceForIt() throws Exception {
         try (SmallVolume volume = SmallVolume.mount(directory.resolve("volume"), 24);
-                var member = filled(volume.folder().resolve("data"));
+                var member = filled(volume.directory().resolve("data"));
                 PinnedTree pinned = member.store.oldVersions().pin(member.tree, "test")) {
             Files.write(
-                    volume.folder().resolve("other"),
+                    volume.directory().resolve("other"),
                     new byte[Math.toIntExact(volume.free() - (5 << 20))]);
             delete(member, 50);
             await(pinned::isReleased);

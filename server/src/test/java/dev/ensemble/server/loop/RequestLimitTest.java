@@ -15,16 +15,16 @@ final class RequestLimitTest {
     @Test
     void slowTurnsLetFewRequestsWait() {
         assertEquals(RequestLimit.MIN_REQUESTS, limit.get(), "before the first turn");
-        limit.turned(571, 1003 * MILLIS);
+        limit.recordTurn(571, 1003 * MILLIS);
         assertEquals(RequestLimit.MIN_REQUESTS, limit.get(), "each request takes 1.8 ms");
-        limit.turned(1000, 400 * MILLIS);
+        limit.recordTurn(1000, 400 * MILLIS);
         assertTrue(limit.get() > 100 && limit.get() < 250, () -> "limit " + limit.get());
     }
 
     @Test
     void fastTurnsLetAsManyWaitAsClientsSend() {
         for (int i = 0; i < 100; i++) {
-            limit.turned(1000, 10 * MILLIS);
+            limit.recordTurn(1000, 10 * MILLIS);
         }
         assertEquals(10_000, limit.get());
     }
@@ -32,19 +32,19 @@ final class RequestLimitTest {
     @Test
     void idleTimeDoesNotLowerTheLimit() {
         for (int i = 0; i < 100; i++) {
-            limit.turned(1000, 10 * MILLIS);
+            limit.recordTurn(1000, 10 * MILLIS);
         }
         for (int i = 0; i < 10_000; i++) {
-            limit.turned(0, MILLIS);
+            limit.recordTurn(0, MILLIS);
         }
         assertEquals(10_000, limit.get());
     }
 
     @Test
     void aPauseIsForgottenAfterSomeTurns() {
-        limit.turned(1, 60_000 * MILLIS);
+        limit.recordTurn(1, 60_000 * MILLIS);
         for (int i = 0; i < 100; i++) {
-            limit.turned(1000, 10 * MILLIS);
+            limit.recordTurn(1000, 10 * MILLIS);
         }
         assertTrue(limit.get() > 9000, () -> "limit " + limit.get());
     }

@@ -54,7 +54,7 @@ final class SnapshotDownloadsTest {
     private static final Hello LEARNER =
             new Hello(Hello.PROTOCOL, "e", 2, 102, 1, MemberIdentity.State.MEMBER, "r");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final Inbox<Input> inbox = new Inbox<>(100);
     private final List<Input> inputs = new ArrayList<>();
@@ -78,7 +78,10 @@ final class SnapshotDownloadsTest {
         var memory = new StoreOptions.Memory(tree -> Math.max(130_000 - tree, 30_000), 1 << 20);
         store =
                 Store.open(
-                        folder, 2, HashKey.KNOWN, StoreOptions.DEFAULT.withMemory(memory, 1 << 20));
+                        directory,
+                        2,
+                        HashKey.KNOWN,
+                        StoreOptions.DEFAULT.withMemory(memory, 1 << 20));
         downloads =
                 new SnapshotDownloads(
                         store,
@@ -151,7 +154,7 @@ final class SnapshotDownloadsTest {
     }
 
     private void awaitState(String name, boolean there) {
-        while (Files.exists(folder.resolve(name)) != there) {
+        while (Files.exists(directory.resolve(name)) != there) {
             Pause.millis(1);
         }
     }
@@ -171,7 +174,7 @@ final class SnapshotDownloadsTest {
         }
         install(tree);
         while (!event(next()).equals(new Event.Persisted(2))) {}
-        assertEquals(tree.zxid(), store.stateZxid());
+        assertEquals(tree.zxid(), store.checkpointZxid());
         // The cancellation is too late: the snapshot is in use.
         downloads.cancel(2);
         assertEquals(tree.zxid(), store.flush(tree));

@@ -27,12 +27,12 @@ final class FullDiskPolicyTest {
                     .tree();
 
     @Test
-    void whatGrowsIsRefusedWithOneCode() {
-        Txn refused = new Txn.Refused(Code.QUOTA_EXCEEDED);
-        assertEquals(refused, FullDiskPolicy.refuseIfGrowing(CREATE, tree));
+    void whatGrowsIsRejectedWithOneCode() {
+        Txn rejected = new Txn.Rejected(Code.QUOTA_EXCEEDED);
+        assertEquals(rejected, FullDiskPolicy.rejectIfGrowing(CREATE, tree));
         assertEquals(
-                refused,
-                FullDiskPolicy.refuseIfGrowing(new Txn.SetData("/a", new byte[11], 1), tree));
+                rejected,
+                FullDiskPolicy.rejectIfGrowing(new Txn.SetData("/a", new byte[11], 1), tree));
     }
 
     @Test
@@ -45,19 +45,19 @@ final class FullDiskPolicyTest {
                         new Txn.AttachSession(1000),
                         new Txn.SetData("/a", new byte[10], 1),
                         new Txn.SetData("/a", null, 1),
-                        new Txn.Refused(Code.NO_NODE),
+                        new Txn.Rejected(Code.NO_NODE),
                         new Txn.Multi(List.of(DELETE, new Txn.Check("/a"))));
         for (Txn txn : allowed) {
-            assertEquals(txn, FullDiskPolicy.refuseIfGrowing(txn, tree));
+            assertEquals(txn, FullDiskPolicy.rejectIfGrowing(txn, tree));
         }
     }
 
     @Test
-    void multiIsRefusedAsWhole() {
+    void multiIsRejectedAsWhole() {
         assertEquals(
-                new Txn.RefusedMulti(
+                new Txn.RejectedMulti(
                         List.of(Code.OK, Code.QUOTA_EXCEEDED, Code.RUNTIME_INCONSISTENCY)),
-                FullDiskPolicy.refuseIfGrowing(
+                FullDiskPolicy.rejectIfGrowing(
                         new Txn.Multi(List.of(DELETE, CREATE, DELETE)), tree));
     }
 }

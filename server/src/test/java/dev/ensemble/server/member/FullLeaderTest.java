@@ -153,7 +153,7 @@ final class FullLeaderTest {
     @Test
     @DisplayName(
             "safety rule 13: a leader that cannot hand over does not delay writes again and again")
-    void handsOverNowAndThen() {
+    void transfersNowAndThen() {
         lead();
         step(
                 new Input.Connect(
@@ -165,7 +165,7 @@ final class FullLeaderTest {
             nowNanos += 25 * MILLI;
             step(new Event.Tick());
             ticks++;
-            holding += member.peer().isHandingOver() ? 1 : 0;
+            holding += member.peer().isTransferring() ? 1 : 0;
         }
         assertEquals(Peer.RoleName.LEADER, member.peer().role());
         assertTrue(holding > 10, "the leader never tried to hand over");

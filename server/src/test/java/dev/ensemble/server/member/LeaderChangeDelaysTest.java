@@ -38,10 +38,10 @@ final class LeaderChangeDelaysTest {
     /// The member with the highest myid transfers leadership to member 1.
     @ParameterizedTest(name = "{0} voters, client of member {1}: {2} delays")
     @CsvSource({"3, 1, 3", "3, 2, 7", "3, 3, 4", "5, 1, 4", "5, 2, 6", "5, 5, 6"})
-    void handOver(int voters, int clientOf, int delays) {
+    void transferLeadership(int voters, int clientOf, int delays) {
         var ensemble = ensemble(voters);
         TestMember at = ensemble.all.get(clientOf - 1);
-        ensemble.leader().arrived.add(new Input.HandOver(1, 1, -1));
+        ensemble.leader().arrived.add(new Input.TransferLeadership(1, 1, -1));
         ensemble.ask(at, WRITE);
         assertEquals(delays, ensemble.messageDelays(() -> at.answer != null));
     }

@@ -24,26 +24,26 @@ final class LeaderChangeTest {
     private final TestMember successor = ensemble.follower();
 
     @Test
-    void handOverIsAnsweredOnceTheSuccessorLeads() {
-        beginHandOverToAHungDisk();
+    void transferIsAnsweredOnceTheSuccessorLeads() {
+        beginTransferToAHungDisk();
         assertEquals(List.of(), answers());
 
         ensemble.resumeDisk(successor);
         ensemble.until(() -> !answers().isEmpty());
         assertTrue(successor.leads());
-        assertEquals(List.of(new AdminAnswer.HandedOver(successor.myid)), answers());
+        assertEquals(List.of(new AdminAnswer.Transferred(successor.myid)), answers());
     }
 
     @Test
-    void handOverThatEndsInAnElectionIsAFailure() {
-        beginHandOverToAHungDisk();
+    void transferThatEndsInAnElectionIsAFailure() {
+        beginTransferToAHungDisk();
         ensemble.until(() -> !answers().isEmpty());
         assertInstanceOf(AdminAnswer.NotLeader.class, answers().getFirst());
     }
 
-    private void beginHandOverToAHungDisk() {
+    private void beginTransferToAHungDisk() {
         successor.diskHangs = true;
-        leader.arrived.add(new Input.HandOver(1, successor.myid, -1));
+        leader.arrived.add(new Input.TransferLeadership(1, successor.myid, -1));
         ensemble.tick();
         assertEquals(successor.myid, leader.member.peer().leader());
     }
@@ -60,7 +60,7 @@ final class LeaderChangeTest {
         for (long id = 100; id < 100 + sessions; id++) {
             leader.arrived.add(new Input.Resumed(id, id));
         }
-        leader.arrived.add(new Input.HandOver(1, successor.myid, -1));
+        leader.arrived.add(new Input.TransferLeadership(1, successor.myid, -1));
         leader.arrived.add(new Input.Touched(0, 1, new long[] {100}));
         long reported = 0;
         for (int ticks = 0; reported <= sessions; ticks++) {

@@ -148,16 +148,16 @@ final class MemberTest {
     /// quorum check.
     @Test
     @DisplayName("C26: a connect is refused only once it is certain that the session has ended")
-    void refusesWhatHasEndedForCertain() {
+    void rejectsWhatHasEndedForCertain() {
         Session session = connected();
         write(1, session, create("/lock", 1));
         persist();
         write(2, session, new Request.CloseSession());
         outputs.clear();
         step(new Input.Connect(2, session.id(), 4000, session.password()));
-        assertFalse(outputs.contains(new Output.ConnectRefused(2)));
+        assertFalse(outputs.contains(new Output.ConnectRejected(2)));
         persist();
-        assertTrue(outputs.contains(new Output.ConnectRefused(2)));
+        assertTrue(outputs.contains(new Output.ConnectRejected(2)));
     }
 
     @Test
@@ -173,7 +173,7 @@ final class MemberTest {
         write(6, session, new Request.CloseSession());
         write(7, session, create("/late", 0));
         step(new Input.Connect(2, session.id(), 4000, session.password()));
-        assertFalse(outputs.contains(new Output.ConnectRefused(2)));
+        assertFalse(outputs.contains(new Output.ConnectRejected(2)));
         persist();
         List<Output.Published> published =
                 outputs.stream()
@@ -184,7 +184,7 @@ final class MemberTest {
         Output.Published last = published.getLast();
         assertEquals(new TxnResult.SessionClosed(session.id()), last.applied().result());
         assertEquals(6, last.number(), "the answer to the client");
-        assertEquals(outputs.indexOf(last) + 1, outputs.indexOf(new Output.ConnectRefused(2)));
+        assertEquals(outputs.indexOf(last) + 1, outputs.indexOf(new Output.ConnectRejected(2)));
         assertEquals(0, member.tree().ephemeralCount());
         assertEquals(List.of(), children());
     }
@@ -193,16 +193,16 @@ final class MemberTest {
     @ValueSource(ints = {0, 1, 15, 17, 1000})
     @DisplayName(
             "a connect with a password of the wrong length is refused, and the session lives on")
-    void refusesPasswordsOfEveryLength(int length) {
+    void rejectsPasswordsOfEveryLength(int length) {
         Session local = connected();
         step(new Input.Connect(2, local.id(), 4000, new byte[length]));
-        assertTrue(outputs.contains(new Output.ConnectRefused(2)), "local session");
+        assertTrue(outputs.contains(new Output.ConnectRejected(2)), "local session");
 
         write(1, local, create("/lock", 1)); // makes the session global
         persist();
         step(new Input.Connect(3, local.id(), 4000, new byte[length]));
         persist();
-        assertTrue(outputs.contains(new Output.ConnectRefused(3)), "global session");
+        assertTrue(outputs.contains(new Output.ConnectRejected(3)), "global session");
         assertEquals(List.of("lock"), children());
     }
 

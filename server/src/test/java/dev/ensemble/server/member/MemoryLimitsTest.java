@@ -13,7 +13,7 @@ import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.TxnResult;
-import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
@@ -226,32 +226,33 @@ final class MemoryLimitsTest {
     @Test
     void overcommittedQuotasAreReported() {
         var ensemble = new InMemoryEnsemble(SMALL);
-        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/a", 60_000));
+        assertInstanceOf(AdminAnswer.TenantChanged.class, registration(ensemble, "/a", 60_000));
         assertNull(ensemble.leader().member.treeUsage().quotaWarning());
-        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/b", 60_000));
+        assertInstanceOf(AdminAnswer.TenantChanged.class, registration(ensemble, "/b", 60_000));
         assertNotNull(ensemble.leader().member.treeUsage().quotaWarning());
     }
 
     @Test
     void overcommittedQuotasCanBeForbidden() {
         var ensemble = new InMemoryEnsemble(SMALL.with(SMALL.memory().withOvercommit(false)));
-        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/a", 60_000));
-        assertInstanceOf(AdminAnswer.Refused.class, claim(ensemble, "/b", 60_000));
-        assertInstanceOf(AdminAnswer.Refused.class, claim(ensemble, "/b", TenantLimits.UNLIMITED));
-        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/a", 90_000));
-        assertInstanceOf(AdminAnswer.Refused.class, claim(ensemble, "/a", 100_000));
-        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/a", 30_000));
-        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/b", 60_000));
+        assertInstanceOf(AdminAnswer.TenantChanged.class, registration(ensemble, "/a", 60_000));
+        assertInstanceOf(AdminAnswer.Rejected.class, registration(ensemble, "/b", 60_000));
+        assertInstanceOf(
+                AdminAnswer.Rejected.class, registration(ensemble, "/b", TenantLimits.UNLIMITED));
+        assertInstanceOf(AdminAnswer.TenantChanged.class, registration(ensemble, "/a", 90_000));
+        assertInstanceOf(AdminAnswer.Rejected.class, registration(ensemble, "/a", 100_000));
+        assertInstanceOf(AdminAnswer.TenantChanged.class, registration(ensemble, "/a", 30_000));
+        assertInstanceOf(AdminAnswer.TenantChanged.class, registration(ensemble, "/b", 60_000));
     }
 
-    private static AdminAnswer claim(InMemoryEnsemble ensemble, String path, long bytes) {
+    private static AdminAnswer registration(InMemoryEnsemble ensemble, String path, long bytes) {
         TestMember leader = ensemble.leader();
         var limits = new TenantLimits(10, bytes, -1, -1, -1, -1);
         var identities = List.of(new Id("digest", path + ":hash"));
         leader.outputs.clear();
         leader.arrived.add(
-                new Input.ChangeClaim(
-                        1, new ClaimChange.Claim(path, path, identities, false, limits, -1)));
+                new Input.ChangeTenant(
+                        1, new TenantChange.Register(path, path, identities, false, limits, -1)));
         Supplier<Optional<AdminAnswer>> answer =
                 () ->
                         leader.outputs.stream()

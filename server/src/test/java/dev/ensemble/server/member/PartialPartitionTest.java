@@ -66,7 +66,7 @@ final class PartialPartitionTest {
     private AdminAnswer transfer(int to) {
         TestMember leader = ensemble.leader();
         leader.outputs.clear();
-        leader.arrived.add(new Input.HandOver(1, to, -1));
+        leader.arrived.add(new Input.TransferLeadership(1, to, -1));
         runSeconds(1);
         return leader.outputs.stream()
                 .filter(Output.AdminAnswered.class::isInstance)
@@ -126,7 +126,7 @@ final class PartialPartitionTest {
         ensemble.cutOff(member(1));
         write(5, (byte) 7);
         long acknowledged = member(5).member.tree().zxid();
-        assertEquals(new AdminAnswer.HandedOver(4), transfer(4)); // An epoch without entries.
+        assertEquals(new AdminAnswer.Transferred(4), transfer(4)); // An epoch without entries.
         cut(2, 3, 4, 5);
         cut(3, 4, 5);
         cut(4, 5);
@@ -176,7 +176,7 @@ final class PartialPartitionTest {
         assertEquals(
                 "fewer members could follow member 1 than the present leader: member 1 cannot"
                         + " reach member 2",
-                assertInstanceOf(AdminAnswer.Refused.class, transfer(1)).reason());
+                assertInstanceOf(AdminAnswer.Rejected.class, transfer(1)).reason());
         assertTrue(peer(3).voters().stream().noneMatch(Peer.VoterInfo::mayTakeOver));
     }
 
@@ -194,7 +194,7 @@ final class PartialPartitionTest {
         cut(4, 3, 2);
         runSeconds(4);
         assertEquals(List.of(), peer(5).reasonsNotToStop());
-        assertEquals(new AdminAnswer.HandedOver(1), transfer(0));
+        assertEquals(new AdminAnswer.Transferred(1), transfer(0));
         assertEquals(5, serving().size());
     }
 

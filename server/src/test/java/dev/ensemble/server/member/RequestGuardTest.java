@@ -112,7 +112,7 @@ final class RequestGuardTest {
 
     @Test
     @DisplayName("a write that could not be sent to the leader or read there gets SYSTEMERROR")
-    void refusesWhatWasLostOnTheWay() {
+    void rejectsWhatWasLostOnTheWay() {
         Session session = connected(1);
         alone.outputs.clear();
         var cause = new IllegalArgumentException("an unknown kind of write");
@@ -129,12 +129,13 @@ final class RequestGuardTest {
 
     @Test
     @DisplayName("a connect that causes an internal error is refused, and the next one succeeds")
-    void refusesTheConnect() {
+    void rejectsTheConnect() {
         failure = new IllegalStateException("no session");
         alone.step(new Input.Connect(1, 0, 4000, new byte[Session.PASSWORD_BYTES]));
         alone.persist();
         assertEquals(
-                List.of(new Output.ConnectRefused(1)), alone.outputs(Output.ConnectRefused.class));
+                List.of(new Output.ConnectRejected(1)),
+                alone.outputs(Output.ConnectRejected.class));
         assertNotNull(connected(2));
     }
 
@@ -243,7 +244,7 @@ final class RequestGuardTest {
                         new MemberState(
                                 alone.member.peer(), alone.member.tree(), MemoryLimits.NONE, 0));
         assertThrows(
-                RequestGuard.HalfRecorded.class,
+                RequestGuard.PartialRecordException.class,
                 () ->
                         guard.decide(
                                 "Create",
@@ -258,13 +259,13 @@ final class RequestGuardTest {
 
     @Test
     @DisplayName("a membership change that causes an internal error is refused")
-    void refusesTheChange() {
+    void rejectsTheChange() {
         failure = new IllegalStateException("no change");
         List<Integer> leaving = new ArrayList<>();
         leaving.add(null); // causes a NullPointerException
         alone.step(new Input.ChangeMembers(1, List.of(), leaving, -1));
         Output.AdminAnswered answered = alone.outputs(Output.AdminAnswered.class).getFirst();
-        assertInstanceOf(AdminAnswer.Refused.class, answered.answer());
+        assertInstanceOf(AdminAnswer.Rejected.class, answered.answer());
         assertFalse(alone.outputs(Output.RequestError.class).isEmpty());
         alone.step(new Input.PeerEvent(new Event.Tick()));
         assertTrue(alone.member.isServing());

@@ -28,7 +28,7 @@ final class SessionCloserTest {
     private record Proposed(Origin origin, Txn txn) {}
 
     private final List<Proposed> proposed = new ArrayList<>();
-    private final List<Origin> refused = new ArrayList<>();
+    private final List<Origin> rejected = new ArrayList<>();
     private Tree tree = Tree.initial();
     private long session;
 
@@ -43,7 +43,7 @@ final class SessionCloserTest {
     }
 
     private SessionCloser closer(int maxPaths) {
-        return new SessionCloser(maxPaths, this::propose, refused::add, _ -> arrival);
+        return new SessionCloser(maxPaths, this::propose, rejected::add, _ -> arrival);
     }
 
     private void open(int ephemerals, String name) {
@@ -156,10 +156,10 @@ final class SessionCloserTest {
         second.connect(again, session);
         second.close(CLIENT, session, tree);
         second.continueClosing(tree.zxid(), tree);
-        assertEquals(List.of(), refused);
+        assertEquals(List.of(), rejected);
         second.continueClosing(tree.zxid(), tree);
         assertEquals(CLIENT, proposed.getLast().origin);
-        assertEquals(List.of(again), refused);
+        assertEquals(List.of(again), rejected);
         assertNull(tree.session(session));
         assertEquals(0, tree.ephemeralCount());
     }

@@ -26,12 +26,16 @@ import java.util.stream.Stream;
 
 /// What `ensemble migrate` takes from ZooKeeper's process, and what it rejects.
 final class HostCheckTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private Path config() throws IOException {
         return Files.writeString(
-                folder.resolve("zoo.cfg"),
-                "dataDir=" + folder + "\nclientPort=" + FreePorts.take() + "\nmaxClientCnxns=7\n");
+                directory.resolve("zoo.cfg"),
+                "dataDir="
+                        + directory
+                        + "\nclientPort="
+                        + FreePorts.take()
+                        + "\nmaxClientCnxns=7\n");
     }
 
     @Test
@@ -60,7 +64,7 @@ final class HostCheckTest {
 
         assertEquals(1, run.code());
         assertTrue(run.output().contains("no ZooKeeper server runs"), run::output);
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             assertEquals(1, files.count());
         }
     }
@@ -68,7 +72,7 @@ final class HostCheckTest {
     /// The migration would delete them with the data of its mirror.
     @Test
     void rejectsForeignFilesInItsDataDirectory() throws IOException {
-        Files.createDirectories(folder.resolve("data/log.1"));
+        Files.createDirectories(directory.resolve("data/log.1"));
 
         CommandRun run = CommandRun.of("migrate", config().toString(), "--check");
 
@@ -80,17 +84,17 @@ final class HostCheckTest {
     void goingBackKeepsTheCopyIfZooKeepersFilesAreGone() throws Exception {
         Config config = Config.load(config(), OptionalInt.empty());
         new MigrationState(MigrationState.Phase.STOPPING, 5).write(config);
-        Files.createDirectories(folder.resolve("data/state.1"));
+        Files.createDirectories(directory.resolve("data/state.1"));
 
         Rollback.run(config, null, null);
 
-        assertTrue(Files.exists(folder.resolve("data.before-return/state.1")));
+        assertTrue(Files.exists(directory.resolve("data.before-return/state.1")));
     }
 
     /// A host that reported only its snapshots could let an older log win.
     @Test
     void rejectsFilesThatHaveLostTheirLogSinceTheVerification() throws Exception {
-        Path snapshots = Files.createDirectory(folder.resolve("version-2"));
+        Path snapshots = Files.createDirectory(directory.resolve("version-2"));
         Files.createFile(snapshots.resolve("snapshot.100000009"));
         var host = new Host(Config.load(config(), OptionalInt.empty()), System.out);
         host.enter(MigrationState.Phase.STOPPED, 0x100000005L);

@@ -21,14 +21,14 @@ import java.util.OptionalInt;
 
 @Timeout(600)
 final class MigrationTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void aFailedMirrorAbortsTheMigrationBeforeZooKeeperIsStopped() throws Exception {
         int[] ports = FreePorts.take(5);
         Path file =
                 Files.writeString(
-                        folder.resolve("zoo.cfg"),
+                        directory.resolve("zoo.cfg"),
                         """
                         dataDir=%s
                         initLimit=5
@@ -40,11 +40,12 @@ final class MigrationTest {
                         server.2=127.0.0.1:%d:%d
                         """
                                 .formatted(
-                                        folder, ports[0], ports[1], ports[2], ports[3], ports[4]));
+                                        directory, ports[0], ports[1], ports[2], ports[3],
+                                        ports[4]));
         Config config = Config.load(file, OptionalInt.of(1));
         var host = new Host(config, System.out);
         host.enter(Phase.VERIFIED);
-        Path stopped = folder.resolve("stopped");
+        Path stopped = directory.resolve("stopped");
         var migration = new Migration(host, "touch '" + stopped + "'", false);
 
         try (EmbeddedMirror mirror = FailedMirror.start(config)) {

@@ -17,7 +17,7 @@ import dev.ensemble.server.node.ReturnLock;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.node.ZooKeeperDataGuard;
 import dev.ensemble.server.process.StartFailure;
-import dev.ensemble.server.tls.TestAuthority;
+import dev.ensemble.server.tls.TestCa;
 import dev.ensemble.server.tool.CommandRun;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
@@ -50,14 +50,14 @@ final class RollbackTest {
     private static final List<String> COMMITTED =
             List.of("participant", "participant", "participant", "observer");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final int[] ports = FreePorts.take(10);
     private final Map<Integer, ServerNode> members = new ConcurrentHashMap<>();
     private String tlsSettings = "";
 
     /// Writes the file of a host, with a server for each role.
     private Path file(int myid, List<String> roles) throws Exception {
-        Path data = Files.createDirectories(folder.resolve("d" + myid));
+        Path data = Files.createDirectories(directory.resolve("d" + myid));
         Files.writeString(data.resolve("myid"), "" + myid);
         var text =
                 new StringBuilder(
@@ -73,7 +73,7 @@ final class RollbackTest {
         for (int id = 1; id <= roles.size(); id++) {
             text.append(line(id, roles.get(id - 1))).append('\n');
         }
-        return Files.writeString(folder.resolve(myid + "-" + roles.hashCode() + ".cfg"), text);
+        return Files.writeString(directory.resolve(myid + "-" + roles.hashCode() + ".cfg"), text);
     }
 
     private String line(int id, String role) {
@@ -121,7 +121,7 @@ final class RollbackTest {
 
     @Test
     void checksEverythingBeforeItStopsTheMember() throws Exception {
-        Path stopped = folder.resolve("stopped");
+        Path stopped = directory.resolve("stopped");
         for (List<String> stale :
                 List.of(
                         COMMITTED.subList(0, 3),
@@ -183,7 +183,7 @@ final class RollbackTest {
     }
 
     private Path stopFile(int myid) {
-        return folder.resolve("stopped-" + myid);
+        return directory.resolve("stopped-" + myid);
     }
 
     @Test
@@ -236,16 +236,16 @@ final class RollbackTest {
 
     @Test
     void membersReportReadinessOverTls() throws Exception {
-        var authority = new TestAuthority("authority");
-        authority.pem(folder.resolve("ca.pem"));
-        authority.issue("CN=zk", "ip:127.0.0.1").pair(folder, "zk");
+        var ca = new TestCa("authority");
+        ca.pem(directory.resolve("ca.pem"));
+        ca.issue("CN=zk", "ip:127.0.0.1").pair(directory, "zk");
         tlsSettings =
                 """
                 sslQuorum=true
                 ssl.quorum.keyStore.location=%1$s/zk.crt
                 ssl.quorum.trustStore.location=%1$s/ca.pem
                 """
-                        .formatted(folder);
+                        .formatted(directory);
         stop();
         start();
 

@@ -19,14 +19,14 @@ import java.util.OptionalInt;
 
 @Timeout(600)
 final class EmbeddedMirrorTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private Config config(String name, int port) throws Exception {
         return Config.load(
                 Files.writeString(
-                        folder.resolve(name + ".cfg"),
+                        directory.resolve(name + ".cfg"),
                         "dataDir=%s\nclientPort=%d\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n"
-                                .formatted(folder.resolve(name), port)),
+                                .formatted(directory.resolve(name), port)),
                 OptionalInt.empty());
     }
 

@@ -40,7 +40,7 @@ final class MirrorAdminTest {
     private static final String EMPTY_SHA256 =
             "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static String token(KeyPair key, String ensemble) throws Exception {
         return OperatorTokensTest.token(
@@ -66,9 +66,9 @@ final class MirrorAdminTest {
     }
 
     private Config config(KeyPair operator, int clientPort, int adminPort) throws Exception {
-        Path keys = folder.resolve("keys.pem");
+        Path keys = directory.resolve("keys.pem");
         Files.writeString(keys, OperatorTokensTest.pem(operator.getPublic()));
-        Path file = folder.resolve("zoo.cfg");
+        Path file = directory.resolve("zoo.cfg");
         Files.writeString(
                 file,
                 """
@@ -85,7 +85,7 @@ final class MirrorAdminTest {
                 server.1=127.0.0.1:%d:%d
                 """
                         .formatted(
-                                folder,
+                                directory,
                                 clientPort,
                                 adminPort,
                                 keys,

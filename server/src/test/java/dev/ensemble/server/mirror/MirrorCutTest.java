@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 final class MirrorCutTest {
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private ScriptedLeader leader;
     private MirrorNode mirror;
@@ -35,11 +35,11 @@ final class MirrorCutTest {
     @BeforeEach
     void start() throws Exception {
         leader = new ScriptedLeader();
-        Path file = folder.resolve("zoo.cfg");
+        Path file = directory.resolve("zoo.cfg");
         Files.writeString(
                 file,
                 "dataDir="
-                        + folder
+                        + directory
                         + "\nclientPort="
                         + FreePorts.take()
                         + "\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n");
@@ -67,7 +67,7 @@ final class MirrorCutTest {
                 mirror.follower(), mirror.clients(), List.of(), MirrorCut.Options.DEFAULT);
     }
 
-    private String refusal(Class<? extends MirrorCut.NotReadyException> type) {
+    private String rejection(Class<? extends MirrorCut.NotReadyException> type) {
         return "" + assertThrows(type, () -> cut().takeWhenStopped(last, WAIT_NANOS)).getMessage();
     }
 
@@ -84,12 +84,12 @@ final class MirrorCutTest {
 
     @Test
     void takesOverFromALeaderThatCommitsWithTheLastQuorum() throws Exception {
-        String first = refusal(MirrorCut.StillRunningException.class);
+        String first = rejection(MirrorCut.StillRunningException.class);
         assertTrue(first.startsWith("Stop a ZooKeeper server, but not the leader"), first);
         leader.end(3);
-        String next = refusal(MirrorCut.StillRunningException.class);
+        String next = rejection(MirrorCut.StillRunningException.class);
         assertTrue(next.startsWith("Stop one more"), next);
-        assertEquals(next, refusal(MirrorCut.StillRunningException.class));
+        assertEquals(next, rejection(MirrorCut.StillRunningException.class));
         leader.end(2);
         assertEquals(1, cut().takeWhenStopped(last, WAIT_NANOS).last().epoch());
     }
@@ -97,7 +97,7 @@ final class MirrorCutTest {
     @Test
     void anInterruptedCommandCancelsTheCut() throws Exception {
         leader.end(3);
-        String _ = refusal(MirrorCut.StillRunningException.class);
+        String _ = rejection(MirrorCut.StillRunningException.class);
         leader.end(2);
 
         var cut =
@@ -116,7 +116,7 @@ final class MirrorCutTest {
     }
 
     @Test
-    void refusesWhileAServerRunsThatWasNotNamed() throws Exception {
+    void rejectsWhileAServerRunsThatWasNotNamed() throws Exception {
         leader.receiveVisitors();
 
         String reason =
@@ -140,19 +140,19 @@ final class MirrorCutTest {
 
     /// Both followers may have elected another leader, and committed, before they stopped.
     @Test
-    void refusesIfTheLastQuorumEndedUnproved() throws IOException {
+    void rejectsIfTheLastQuorumEndedUnproved() throws IOException {
         leader.end(3);
         leader.end(2);
-        String reason = refusal(MirrorCut.NotReadyException.class);
+        String reason = rejection(MirrorCut.NotReadyException.class);
         assertTrue(reason.contains("the current leader"), reason);
     }
 
     /// A leader without followers cannot commit, although a follower of another one runs.
     @Test
-    void refusesIfTheLeaderCommitsNothing() throws IOException {
+    void rejectsIfTheLeaderCommitsNothing() throws IOException {
         leader.stopCommitting();
         leader.end(3);
-        String reason = refusal(MirrorCut.NotReadyException.class);
+        String reason = rejection(MirrorCut.NotReadyException.class);
         assertTrue(reason.contains("commits nothing"), reason);
     }
 
@@ -160,14 +160,14 @@ final class MirrorCutTest {
     @Test
     void asksAgainAfterAServerHasStarted() throws IOException {
         leader.end(3);
-        String next = refusal(MirrorCut.StillRunningException.class);
+        String next = rejection(MirrorCut.StillRunningException.class);
         assertTrue(next.startsWith("Stop one more"), next);
         leader.startAgain(3);
-        String again = refusal(MirrorCut.StillRunningException.class);
+        String again = rejection(MirrorCut.StillRunningException.class);
         assertTrue(again.contains("started again"), again);
         leader.end(3);
         leader.end(2);
-        String reason = refusal(MirrorCut.NotReadyException.class);
+        String reason = rejection(MirrorCut.NotReadyException.class);
         assertTrue(reason.contains("the current leader"), reason);
     }
 }

@@ -240,7 +240,7 @@ final class MirrorRequestsTest {
 
         requests.submit(
                 List.of(new Input.Connect(9, SESSION, 5000, new byte[Session.PASSWORD_BYTES])));
-        assertEquals(new Output.ConnectRefused(9), outputs.getLast());
+        assertEquals(new Output.ConnectRejected(9), outputs.getLast());
     }
 
     @Test

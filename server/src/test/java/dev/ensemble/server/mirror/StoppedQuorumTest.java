@@ -99,7 +99,7 @@ final class StoppedQuorumTest {
                 "server.1=zk-1:2888:3888\nserver.2=zk-2:2888:3888\ngroup.1=1:2",
                 "server.1=zk-1:2888:3888\nserver.2=zk-2:2888:3888\nweight.1=3"
             })
-    void refusesConfigurationsWithoutAKnownMajority(String configuration) {
+    void rejectsConfigurationsWithoutAKnownMajority(String configuration) {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> StoppedQuorum.of(SERVERS, configuration, "zk-1"));

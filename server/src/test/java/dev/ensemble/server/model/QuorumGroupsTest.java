@@ -188,7 +188,7 @@ final class QuorumGroupsTest {
                     weight.1=3             | weight.1 is invalid without groups: group.N=myid:myid:... must name every participant
                     group.1=1:2:3;weight.1=0;weight.2=0;weight.3=0 | weight.* leaves no quorum: at least one participant must have a weight above 0
                     """)
-    void invalidLinesAreRefusedWithTheReason(String lines, String expected) {
+    void invalidLinesAreRejectedWithTheReason(String lines, String expected) {
         var e = assertThrows(IllegalArgumentException.class, () -> of(3, lines));
         assertEquals(expected, e.getMessage());
     }

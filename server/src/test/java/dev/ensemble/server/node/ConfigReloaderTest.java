@@ -42,29 +42,29 @@ import java.util.concurrent.TimeUnit;
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class ConfigReloaderTest {
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
     private final HttpClient http = HttpClient.newHttpClient();
     private int versions;
 
     /// Mounts new files as the kubelet does: writes a new directory, then switches one symlink to
     /// it.
     private Path mount(String more) throws IOException {
-        Path version = Files.createDirectory(folder.resolve("..v" + ++versions));
+        Path version = Files.createDirectory(directory.resolve("..v" + ++versions));
         Files.writeString(
                 version.resolve("zoo.cfg"),
                 "dataDir="
-                        + folder.resolve("d")
+                        + directory.resolve("d")
                         + "\nclientPort=0\nclientPortAddress=127.0.0.1\n"
                         + "admin.serverAddress=127.0.0.1\nadmin.serverPort=0\n"
                         + more);
-        Path fresh = folder.resolve("..data_tmp");
+        Path fresh = directory.resolve("..data_tmp");
         Files.createSymbolicLink(fresh, version.getFileName());
         Files.move(
                 fresh,
-                folder.resolve("..data"),
+                directory.resolve("..data"),
                 StandardCopyOption.ATOMIC_MOVE,
                 StandardCopyOption.REPLACE_EXISTING);
-        Path file = folder.resolve("zoo.cfg");
+        Path file = directory.resolve("zoo.cfg");
         if (!Files.exists(file)) {
             Files.createSymbolicLink(file, Path.of("..data", "zoo.cfg"));
         }
@@ -72,7 +72,7 @@ final class ConfigReloaderTest {
     }
 
     private String hash() throws InvalidConfig {
-        return Config.load(folder.resolve("zoo.cfg"), OptionalInt.empty()).hash();
+        return Config.load(directory.resolve("zoo.cfg"), OptionalInt.empty()).hash();
     }
 
     @Test
@@ -109,7 +109,7 @@ final class ConfigReloaderTest {
             assertEquals(88_888, command(node, "configuration").get("max_session_timeout"));
             assertEquals("imok", word(node, "ruok"), "nothing of it is in force");
 
-            Files.delete(folder.resolve("..data"));
+            Files.delete(directory.resolve("..data"));
             await(() -> ("" + file(node, "refused")).contains("cannot be read"));
 
             mount("tickTime=500\n4lw.commands.whitelist=srvr\n");
@@ -137,8 +137,8 @@ final class ConfigReloaderTest {
     /// The credentials are in a mounted Secret, which is replaced.
     @Test
     void theSuperuserChangesWithoutARestart() throws Exception {
-        Path password = folder.resolve("password");
-        Path digest = folder.resolve("digest");
+        Path password = directory.resolve("password");
+        Path digest = directory.resolve("digest");
         Path file =
                 mount(
                         "DigestAuthenticationProvider.superPasswordFile="

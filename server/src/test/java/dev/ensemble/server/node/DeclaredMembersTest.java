@@ -19,13 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 final class DeclaredMembersTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void aMemberThatIsRemovedRightAfterJoiningIsNotAddedAgain() throws Exception {
         Path file =
                 Files.writeString(
-                        folder.resolve("zoo.cfg"),
+                        directory.resolve("zoo.cfg"),
                         """
                         dataDir=%s
                         initLimit=5
@@ -34,7 +34,7 @@ final class DeclaredMembersTest {
                         server.1=127.0.0.1:2881:3881
                         server.2=127.0.0.1:2882:3882
                         """
-                                .formatted(folder));
+                                .formatted(directory));
         QuorumConfig declared = Config.load(file, OptionalInt.of(1)).membership().declared();
         QuorumConfig alone = declared.reducedTo(1, 7);
         var events = new ArrayList<String>();

@@ -68,7 +68,7 @@ final class LeaderPreferenceTest {
     }
 
     @Test
-    void failedHandOverIsRetriedRarely() {
+    void failedTransferIsRetriedRarely() {
         assertEquals(60, run(leading(ALL, Set.of(3)), DAY_SECONDS));
         assertEquals(599, run(leading(ALL, Set.of(3)), DAY_SECONDS));
     }

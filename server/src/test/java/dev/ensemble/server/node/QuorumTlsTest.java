@@ -12,7 +12,7 @@ import dev.ensemble.server.Pause;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
-import dev.ensemble.server.tls.TestAuthority;
+import dev.ensemble.server.tls.TestCa;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -47,17 +47,17 @@ import javax.net.ssl.TrustManagerFactory;
 final class QuorumTlsTest {
     private static final int SIZE = 3;
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     private @Nullable ServerNode node;
 
     @BeforeEach
     void makeKeys() throws Exception {
-        var authority = new TestAuthority("authority");
-        authority.pem(folder.resolve("ca.pem"));
-        authority.trustStore(folder.resolve("ca.jks"), "JKS", "secret");
-        authority.issue("CN=zk-1", "ip:127.0.0.1").pair(folder, "zk-1");
-        authority.issue("CN=admin").store(folder.resolve("admin.p12"), "PKCS12", "secret");
+        var ca = new TestCa("authority");
+        ca.pem(directory.resolve("ca.pem"));
+        ca.trustStore(directory.resolve("ca.jks"), "JKS", "secret");
+        ca.issue("CN=zk-1", "ip:127.0.0.1").pair(directory, "zk-1");
+        ca.issue("CN=admin").store(directory.resolve("admin.p12"), "PKCS12", "secret");
     }
 
     @AfterEach
@@ -70,7 +70,7 @@ final class QuorumTlsTest {
     private void start(String tls) throws Exception {
         int[] ports = FreePorts.take(2 * SIZE);
         var text = new StringBuilder();
-        text.append("dataDir=").append(folder.resolve("d")).append('\n');
+        text.append("dataDir=").append(directory.resolve("d")).append('\n');
         text.append(
                 """
                 tickTime=500
@@ -86,13 +86,13 @@ final class QuorumTlsTest {
             text.append(":1:participant;127.0.0.1:").append(ports[SIZE + i - 1]).append('\n');
         }
         text.append("ssl.quorum.keyStore.location=")
-                .append(folder.resolve("zk-{myid}.crt"))
+                .append(directory.resolve("zk-{myid}.crt"))
                 .append('\n');
         text.append("ssl.quorum.trustStore.location=")
-                .append(folder.resolve("ca.pem"))
+                .append(directory.resolve("ca.pem"))
                 .append('\n');
         text.append(tls);
-        Path file = Files.writeString(folder.resolve("zoo.cfg"), text);
+        Path file = Files.writeString(directory.resolve("zoo.cfg"), text);
         node = ServerNode.start(Config.load(file, OptionalInt.of(1)));
     }
 
@@ -116,7 +116,7 @@ final class QuorumTlsTest {
 
     private KeyStore load(String name, String type) throws Exception {
         KeyStore store = KeyStore.getInstance(type);
-        try (InputStream in = Files.newInputStream(folder.resolve(name))) {
+        try (InputStream in = Files.newInputStream(directory.resolve(name))) {
             store.load(in, "secret".toCharArray());
         }
         return store;
@@ -222,36 +222,36 @@ final class QuorumTlsTest {
         assertEquals(1, trusted(first));
         assertTrue(Instant.parse("" + first.get("notAfter")).isAfter(Instant.now()));
 
-        var other = new TestAuthority("other");
-        String both = Files.readString(folder.resolve("ca.pem"));
-        other.pem(folder.resolve("ca.pem"));
+        var other = new TestCa("other");
+        String both = Files.readString(directory.resolve("ca.pem"));
+        other.pem(directory.resolve("ca.pem"));
         Files.writeString(
-                folder.resolve("ca.pem"), both + Files.readString(folder.resolve("ca.pem")));
+                directory.resolve("ca.pem"), both + Files.readString(directory.resolve("ca.pem")));
         Map<?, ?> second = links(each -> trusted(each) == 2);
         assertEquals(first.get("fingerprint"), second.get("fingerprint"));
 
-        other.issue("CN=zk-1", "ip:127.0.0.1").pair(folder, "zk-1");
+        other.issue("CN=zk-1", "ip:127.0.0.1").pair(directory, "zk-1");
         links(each -> !Objects.equals(first.get("fingerprint"), each.get("fingerprint")));
 
-        Files.writeString(folder.resolve("ca.pem"), "nothing");
-        Map<?, ?> refused = links(each -> each.get("refused") != null);
-        assertTrue(("" + refused.get("refused")).contains("there is no certificate in it"));
-        assertEquals(2, trusted(refused));
-        Files.writeString(folder.resolve("ca.pem"), both);
+        Files.writeString(directory.resolve("ca.pem"), "nothing");
+        Map<?, ?> rejected = links(each -> each.get("refused") != null);
+        assertTrue(("" + rejected.get("refused")).contains("there is no certificate in it"));
+        assertEquals(2, trusted(rejected));
+        Files.writeString(directory.resolve("ca.pem"), both);
         Map<?, ?> back = links(each -> trusted(each) == 1);
         assertNull(back.get("refused"));
     }
 
     @Test
     void keysThatCannotBeReadStopTheStart() throws Exception {
-        Files.writeString(folder.resolve("zk-1.key"), "nothing");
+        Files.writeString(directory.resolve("zk-1.key"), "nothing");
         StartFailure failure = assertThrows(StartFailure.class, () -> start("sslQuorum=true\n"));
         assertEquals(ExitCode.INVALID_INVOCATION, failure.code());
         assertTrue(
                 ("" + failure.getMessage())
                         .startsWith(
                                 "ssl.quorum.keyStore.location="
-                                        + folder.resolve("zk-1.crt")
+                                        + directory.resolve("zk-1.crt")
                                         + " cannot be used: there is no private key"));
     }
 }

@@ -71,16 +71,16 @@ final class ServerNodeTest {
             metricsProvider.httpPort=0
             """;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final HttpClient http = HttpClient.newHttpClient();
 
     private Config config(String more) throws IOException, InvalidConfig {
-        Path file = folder.resolve("zoo.cfg");
+        Path file = directory.resolve("zoo.cfg");
         Files.writeString(
                 file,
                 "dataDir="
-                        + folder.resolve("d")
+                        + directory.resolve("d")
                         + "\nclientPort=0\nclientPortAddress=127.0.0.1\ntickTime=500\n"
                         + "admin.serverAddress=127.0.0.1\nadmin.serverPort=0\n"
                         + "4lw.commands.whitelist=*\n"
@@ -195,7 +195,7 @@ final class ServerNodeTest {
     /// The low-water mark is above the size of the disk, which therefore counts as full from the
     /// start.
     @Test
-    void aFullDiskRefusesGrowthButAllowsDeletes() throws Exception {
+    void aFullDiskRejectsGrowthButAllowsDeletes() throws Exception {
         byte[] data = new byte[10];
         try (ServerNode node = ServerNode.start(config(""));
                 ZooKeeper client = connect(node)) {
@@ -268,7 +268,7 @@ final class ServerNodeTest {
     }
 
     @Test
-    void aDrainWithoutATokenIsRefused() throws Exception {
+    void aDrainWithoutATokenIsRejected() throws Exception {
         try (ServerNode node = ServerNode.start(config(""))) {
             URI uri = URI.create("http://127.0.0.1:" + node.ports().admin() + "/v1/drain");
             var post = HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.noBody());
@@ -276,7 +276,7 @@ final class ServerNodeTest {
                     403,
                     http.send(post.build(), HttpResponse.BodyHandlers.ofString()).statusCode());
         }
-        Path token = folder.resolve("token");
+        Path token = directory.resolve("token");
         try (ServerNode node = ServerNode.start(config("admin.tokenFile=" + token + "\n"))) {
             assertEquals(64, AdminToken.read(token).length());
             assertEquals(
@@ -329,8 +329,8 @@ final class ServerNodeTest {
         try (ServerNode node = ServerNode.start(config(""))) {
             assertEquals(403, change(node, "/v1/members", "0", "{}").statusCode());
         }
-        Path token = folder.resolve("token");
-        Path keys = folder.resolve("keys.pem");
+        Path token = directory.resolve("token");
+        Path keys = directory.resolve("keys.pem");
         KeyPair key = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         Files.writeString(keys, OperatorTokensTest.pem(key.getPublic()));
         String lines = "admin.tokenFile=" + token + "\nadmin.operatorKeys=" + keys + "\n";
@@ -351,9 +351,9 @@ final class ServerNodeTest {
                             "{\"version\": 7}",
                             "{\"version\": \"0xfffffffffffffffff\"}",
                             "{\"leave\": [2]}")) {
-                HttpResponse<String> refused = change(node, "/v1/members", secret, body);
-                assertEquals(400, refused.statusCode(), body + " " + refused.body());
-                assertTrue(refused.body().contains("reason"), refused.body());
+                HttpResponse<String> rejected = change(node, "/v1/members", secret, body);
+                assertEquals(400, rejected.statusCode(), body + " " + rejected.body());
+                assertTrue(rejected.body().contains("reason"), rejected.body());
             }
             connect(node)
                     .close(); // The session is created after the first configuration was committed.
@@ -400,7 +400,7 @@ final class ServerNodeTest {
     }
 
     @Test
-    void tooLargeARequestIsRefused() throws Exception {
+    void tooLargeARequestIsRejected() throws Exception {
         try (ServerNode node = ServerNode.start(config(""))) {
             URI uri = URI.create("http://127.0.0.1:" + node.ports().admin() + "/v1/drain");
             var post =
@@ -426,8 +426,8 @@ final class ServerNodeTest {
     }
 
     @Test
-    void aFolderThatCannotBeWrittenIsNamed() throws Exception {
-        Path file = Files.writeString(folder.resolve("file"), "in the way");
+    void aDirectoryThatCannotBeWrittenIsNamed() throws Exception {
+        Path file = Files.writeString(directory.resolve("file"), "in the way");
         Config config = config("dataDir=" + file.resolve("d") + "\n");
         var failure = assertThrows(StartFailure.class, () -> ServerNode.start(config));
         assertEquals(ExitCode.DATA_DIR_INACCESSIBLE, failure.code());
@@ -436,7 +436,7 @@ final class ServerNodeTest {
     }
 
     @Test
-    void twoProcessesDoNotShareAFolder() throws Exception {
+    void twoProcessesDoNotShareADirectory() throws Exception {
         try (ServerNode node = ServerNode.start(config(""))) {
             assertFalse(node.ended().isDone());
             Config config = config("");

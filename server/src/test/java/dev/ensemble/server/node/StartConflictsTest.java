@@ -41,47 +41,48 @@ import java.util.stream.Stream;
 final class StartConflictsTest {
     private static final int MAX_ATTEMPTS = 10;
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     private Config config(String lines) throws IOException, InvalidConfig {
-        Path file = folder.resolve("zoo.cfg");
+        Path file = directory.resolve("zoo.cfg");
         Files.writeString(
                 file,
                 "dataDir="
-                        + folder.resolve("d")
+                        + directory.resolve("d")
                         + "\nclientPort=0\nclientPortAddress=127.0.0.1\n"
                         + lines);
         return Config.load(file, OptionalInt.empty());
     }
 
-    private String refusal(Config config) {
+    private String rejection(Config config) {
         return ""
                 + assertThrows(StartFailure.class, () -> ServerNode.start(config).close())
                         .getMessage();
     }
 
     private void zooKeeperIn(String dir) throws IOException {
-        Path data = Files.createDirectories(folder.resolve(dir).resolve("version-2"));
+        Path data = Files.createDirectories(directory.resolve(dir).resolve("version-2"));
         Files.write(data.resolve("snapshot.0"), new byte[] {'Z', 'K', 'S', 'N'});
         Files.write(data.resolve("log.1"), new byte[] {'Z', 'K', 'L', 'G'});
     }
 
     @Test
-    void zooKeeperDataIsNotMistakenForAnEmptyFolder() throws Exception {
+    void zooKeeperDataIsNotMistakenForAnEmptyDirectory() throws Exception {
         String none = "admin.enableServer=false\n";
         zooKeeperIn("d");
-        String says = refusal(config(none));
-        assertTrue(says.startsWith("dataDir=" + folder.resolve("d") + " holds data of a"), says);
+        String says = rejection(config(none));
+        assertTrue(says.startsWith("dataDir=" + directory.resolve("d") + " holds data of a"), says);
         assertTrue(says.contains("(version-2/log.1)"), says);
-        assertTrue(says.contains("ensemble import zookeeper " + folder.resolve("d")), says);
-        assertTrue(says.contains("move " + folder.resolve("d/version-2") + " away"), says);
-        assertFalse(Files.exists(folder.resolve("d/data/identity")), "nothing has begun");
+        assertTrue(says.contains("ensemble import zookeeper " + directory.resolve("d")), says);
+        assertTrue(says.contains("move " + directory.resolve("d/version-2") + " away"), says);
+        assertFalse(Files.exists(directory.resolve("d/data/identity")), "nothing has begun");
         zooKeeperIn("l");
-        Files.move(folder.resolve("d/version-2"), folder.resolve("d/old"));
+        Files.move(directory.resolve("d/version-2"), directory.resolve("d/old"));
         assertTrue(
-                refusal(config(none + "dataLogDir=" + folder.resolve("l"))).startsWith("dataLog"));
+                rejection(config(none + "dataLogDir=" + directory.resolve("l")))
+                        .startsWith("dataLog"));
         ServerNode.start(config(none)).close();
-        Files.move(folder.resolve("d/old"), folder.resolve("d/version-2"));
+        Files.move(directory.resolve("d/old"), directory.resolve("d/version-2"));
         ServerNode.start(config(none)).close(); // The directory now has data of this server.
     }
 
@@ -153,15 +154,15 @@ final class StartConflictsTest {
             assertTrue(warnings.contains("admin.serverPort=8080 cannot be opened"), warnings);
             assertTrue(warnings.contains("metricsProvider.httpPort=7000 cannot"), warnings);
         }
-        String says = refusal(config("admin.serverPort=8080\n"));
+        String says = rejection(config("admin.serverPort=8080\n"));
         assertTrue(says.startsWith("admin.serverPort=8080 cannot be opened: "), says);
-        says = refusal(config("admin.enableServer=false\nmetricsProvider.httpPort=7000\n"));
+        says = rejection(config("admin.enableServer=false\nmetricsProvider.httpPort=7000\n"));
         assertTrue(says.startsWith("metricsProvider.httpPort=7000 cannot be opened: "), says);
     }
 
     @Test
     void onlyTheOwnerCanReadTheData() throws Exception {
-        Path data = Files.createDirectories(folder.resolve("d/data"));
+        Path data = Files.createDirectories(directory.resolve("d/data"));
         Files.setPosixFilePermissions(
                 data.getParent(), PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -209,11 +210,11 @@ final class StartConflictsTest {
         int own = FreePorts.take();
         int election = FreePorts.take();
         int gone = FreePorts.take();
-        Path file = folder.resolve("three.cfg");
+        Path file = directory.resolve("three.cfg");
         Files.writeString(
                 file,
                 "admin.enableServer=false\ninitLimit=5\nsyncLimit=2\ndataDir="
-                        + folder.resolve("three")
+                        + directory.resolve("three")
                         + "\nserver.1=127.0.0.1:%d:%d;127.0.0.1:0\nserver.2=127.0.0.1:%d:1\n"
                                 .formatted(own, election, gone)
                         + "server.3=nowhere.invalid:2888:3888\n");
@@ -244,7 +245,7 @@ final class StartConflictsTest {
 
     /// Returns the configuration of member 1 with two addresses. Member 2 does not run.
     private Config twoNetworks(String firstHost, String secondHost, int port) throws Exception {
-        Path file = folder.resolve("networks.cfg");
+        Path file = directory.resolve("networks.cfg");
         Files.writeString(
                 file,
                 """
@@ -257,7 +258,7 @@ final class StartConflictsTest {
                 server.2=127.0.0.1:%6$d:1
                 """
                         .formatted(
-                                folder.resolve("networks"),
+                                directory.resolve("networks"),
                                 firstHost,
                                 secondHost,
                                 port,
@@ -304,11 +305,11 @@ final class StartConflictsTest {
 
     @Test
     void aWaitingMemberSaysHowMuchWeightIsInSight() throws Exception {
-        Path file = folder.resolve("weights.cfg");
+        Path file = directory.resolve("weights.cfg");
         Files.writeString(
                 file,
                 "admin.enableServer=false\nbootstrap=majority\ninitLimit=5\nsyncLimit=2\ndataDir="
-                        + folder.resolve("weights")
+                        + directory.resolve("weights")
                         + "\nserver.1=127.0.0.1:%d:1;127.0.0.1:0\n".formatted(FreePorts.take())
                         + "server.2=nowhere.invalid:2888:3888\nserver.3=nowhere.invalid:2889:3889\n"
                         + "group.1=1:2:3\nweight.1=2\nweight.2=5\nweight.3=5\n");

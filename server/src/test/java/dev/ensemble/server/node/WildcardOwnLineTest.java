@@ -26,7 +26,7 @@ import java.util.OptionalInt;
 /// host name.
 @Timeout(600)
 final class WildcardOwnLineTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final int[] ports = FreePorts.take(6);
     private final List<ServerNode> members = new ArrayList<>();
 
@@ -46,7 +46,7 @@ final class WildcardOwnLineTest {
                         admin.enableServer=false
                         failoverWarmup=false
                         """);
-        text.append("dataDir=").append(folder.resolve("d" + myid)).append('\n');
+        text.append("dataDir=").append(directory.resolve("d" + myid)).append('\n');
         for (int id = 1; id <= size; id++) {
             text.append(
                     "server.%d=%s:%d:%d%n"
@@ -57,7 +57,7 @@ final class WildcardOwnLineTest {
                                     ports[2 * id - 1]));
         }
         return Config.load(
-                Files.writeString(folder.resolve(myid + ".cfg"), text), OptionalInt.of(myid));
+                Files.writeString(directory.resolve(myid + ".cfg"), text), OptionalInt.of(myid));
     }
 
     private QuorumConfig awaitCommitted(ServerNode member, int size) throws InterruptedException {

@@ -22,21 +22,21 @@ final class SessionLeaseTest {
         lease.confirm(at(500));
         lease.reported(at(2500));
         lease.reported(at(3000));
-        assertFalse(lease.isOver(at(4500)));
-        assertTrue(lease.isOver(at(4501)));
+        assertFalse(lease.isExpired(at(4500)));
+        assertTrue(lease.isExpired(at(4501)));
         lease.confirm(at(2500));
-        assertFalse(lease.isOver(at(6500)));
-        assertTrue(lease.isOver(at(6501)));
+        assertFalse(lease.isExpired(at(6500)));
+        assertTrue(lease.isExpired(at(6501)));
         lease.confirm(at(3000));
-        assertFalse(lease.isOver(at(60_000)), "everything that was reported is confirmed");
+        assertFalse(lease.isExpired(at(60_000)), "everything that was reported is confirmed");
     }
 
     @Test
     void aSilentClientIsNoSignOfALostLeader() {
-        assertFalse(lease.isOver(at(5900)));
+        assertFalse(lease.isExpired(at(5900)));
         lease.reported(at(5000));
-        assertFalse(lease.isOver(at(6000)));
-        assertTrue(lease.isOver(at(6001)));
+        assertFalse(lease.isExpired(at(6000)));
+        assertTrue(lease.isExpired(at(6001)));
     }
 
     @Test

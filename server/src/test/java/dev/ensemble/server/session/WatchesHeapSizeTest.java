@@ -104,7 +104,7 @@ final class WatchesHeapSizeTest {
         watches.addData("/shared", "alice");
         long before = watches.bytes();
         watches.addData("/shared", "bob");
-        long bytesOfMany = new HeapLayout.Clients(1_000_000, 0, 0).atBest().bytes();
+        long bytesOfMany = new HeapLayout.Clients(1_000_000, 0, 0).bestCase().bytes();
         assertEquals(watches.bytes() - before, Math.round(bytesOfMany / 1e6));
     }
 }

@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.node.ServerNode;
-import dev.ensemble.server.tls.TestAuthority;
+import dev.ensemble.server.tls.TestCa;
 import dev.ensemble.server.tool.EnsembleCommand;
 
 import org.junit.jupiter.api.AfterEach;
@@ -38,28 +38,28 @@ final class CliTlsTest {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final Path folder;
+    private final Path directory;
     private final ServerNode node;
     private final PrintStream usualOut = System.out;
     private final PrintStream usualErr = System.err;
 
-    CliTlsTest(@TempDir Path folder) throws Exception {
-        this.folder = folder;
-        var authority = new TestAuthority("all");
-        authority.pem(folder.resolve("ca.pem"));
-        authority.issue("CN=server", "ip:127.0.0.1").pair(folder, "server");
-        authority.issue("CN=someone").store(folder.resolve("client.p12"), "PKCS12", "secret");
+    CliTlsTest(@TempDir Path directory) throws Exception {
+        this.directory = directory;
+        var ca = new TestCa("all");
+        ca.pem(directory.resolve("ca.pem"));
+        ca.issue("CN=server", "ip:127.0.0.1").pair(directory, "server");
+        ca.issue("CN=someone").store(directory.resolve("client.p12"), "PKCS12", "secret");
         Path file =
                 Files.writeString(
-                        folder.resolve("zoo.cfg"),
+                        directory.resolve("zoo.cfg"),
                         "dataDir="
-                                + folder.resolve("d")
+                                + directory.resolve("d")
                                 + "\nsecureClientPort=0\nsecureClientPortAddress=127.0.0.1\n"
                                 + "admin.serverAddress=127.0.0.1\nadmin.serverPort=0\n"
                                 + "4lw.commands.whitelist=*\nssl.keyStore.location="
-                                + folder.resolve("server.crt")
+                                + directory.resolve("server.crt")
                                 + "\nssl.trustStore.location="
-                                + folder.resolve("ca.pem")
+                                + directory.resolve("ca.pem")
                                 + "\n");
         node = ServerNode.start(Config.load(file, OptionalInt.empty()));
     }
@@ -83,7 +83,7 @@ final class CliTlsTest {
 
     private int run(int timeoutMillis, String host, String configuration, String... command)
             throws Exception {
-        Path file = Files.writeString(folder.resolve("client.cfg"), configuration);
+        Path file = Files.writeString(directory.resolve("client.cfg"), configuration);
         String[] options = {
             "cli",
             "-server",
@@ -105,10 +105,10 @@ final class CliTlsTest {
         return "zookeeper.client.secure=true\n"
                 + "zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty\n"
                 + "zookeeper.ssl.keyStore.location="
-                + folder.resolve("client.p12")
+                + directory.resolve("client.p12")
                 + "\nzookeeper.ssl.keyStore.password=secret\n"
                 + "zookeeper.ssl.trustStore.location="
-                + folder.resolve("ca.pem")
+                + directory.resolve("ca.pem")
                 + "\n";
     }
 
@@ -164,7 +164,7 @@ final class CliTlsTest {
     }
 
     @Test
-    void wrongPasswordIsRefused() throws Exception {
+    void wrongPasswordIsRejected() throws Exception {
         String wrong = stores().replace("password=secret", "password=guessed");
         assertEquals(Shell.WRONG_USAGE, run("127.0.0.1", wrong, "ls", "/"));
         assertTrue(

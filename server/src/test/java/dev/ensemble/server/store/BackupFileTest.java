@@ -67,7 +67,7 @@ final class BackupFileTest {
     }
 
     @Test
-    void everyTruncatedBackupIsRefused() throws IOException {
+    void everyTruncatedBackupIsRejected() throws IOException {
         byte[] bytes = written(BackupRestoreTest.tree(3));
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
@@ -87,10 +87,10 @@ final class BackupFileTest {
     }
 
     @Test
-    void otherFileIsRefusedWithTheReason() {
-        IOException refusal = assertThrows(IOException.class, () -> read(new byte[100]));
+    void otherFileIsRejectedWithTheReason() {
+        IOException rejection = assertThrows(IOException.class, () -> read(new byte[100]));
         assertTrue(
-                String.valueOf(refusal.getMessage()).contains("not an Ensemble backup"),
-                refusal::toString);
+                String.valueOf(rejection.getMessage()).contains("not an Ensemble backup"),
+                rejection::toString);
     }
 }

@@ -13,12 +13,12 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
-import dev.ensemble.server.store.state.StateEngine;
-import dev.ensemble.server.store.state.StateStore;
+import dev.ensemble.server.store.state.CheckpointEngine;
+import dev.ensemble.server.store.state.CheckpointStore;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 
@@ -86,14 +86,17 @@ final class BackupRestoreTest {
 
     private BackupRestore restorer(CrashingDisk disk) {
         return new BackupRestore(
-                disk, folder -> FileStateEngine.open(disk, folder), SMALL, ids::nextLong);
+                disk,
+                directory -> FileCheckpointEngine.open(disk, directory),
+                SMALL,
+                ids::nextLong);
     }
 
     private Store open(CrashingDisk disk, @Nullable QuorumLossRecovery recovery)
             throws IOException {
         return Store.open(
                 disk,
-                folder -> FileStateEngine.open(disk, folder),
+                directory -> FileCheckpointEngine.open(disk, directory),
                 4,
                 HashKey.KNOWN,
                 SMALL,
@@ -124,7 +127,7 @@ final class BackupRestoreTest {
     }
 
     @Test
-    void emptyFolderBecomesTheOnlyVoter() throws IOException {
+    void emptyDirectoryBecomesTheOnlyVoter() throws IOException {
         var disk = new CrashingDisk();
         Tree backup = tree(10);
         BackupRestore.Outcome restored = restorer(disk).restore(backup, target(null), TIME);
@@ -145,7 +148,7 @@ final class BackupRestoreTest {
         try (Store store =
                 Store.open(
                         disk,
-                        folder -> FileStateEngine.open(disk, folder),
+                        directory -> FileCheckpointEngine.open(disk, directory),
                         myid,
                         HashKey.KNOWN,
                         SMALL,
@@ -174,14 +177,15 @@ final class BackupRestoreTest {
     }
 
     @Test
-    void folderWithDataIsRefused() throws IOException {
+    void directoryWithDataIsRejected() throws IOException {
         var disk = new CrashingDisk();
         open(disk, null).close();
-        IOException refusal =
+        IOException rejection =
                 assertThrows(
                         StoreException.class,
                         () -> restorer(disk).restore(tree(1), target(null), TIME));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("identity"), refusal::toString);
+        assertTrue(
+                String.valueOf(rejection.getMessage()).contains("identity"), rejection::toString);
         assertEquals(
                 MemberIdentity.State.BLANK,
                 open(disk, null).recovered().identity().state(),
@@ -285,9 +289,9 @@ final class BackupRestoreTest {
                 "the old data is kept");
         CrashingDisk kept = found;
         assertNotNull(
-                StateStore.read(
+                CheckpointStore.read(
                                 kept,
-                                folder -> FileStateEngine.open(kept, folder),
+                                directory -> FileCheckpointEngine.open(kept, directory),
                                 "aside.state.1",
                                 HashKey.KNOWN)
                         .stat("/old"));
@@ -339,17 +343,18 @@ final class BackupRestoreTest {
         CrashingDisk disk = diskWithOldData(TIME);
         List<String> files = disk.list(Disk.ROOT);
         var opens = new AtomicInteger();
-        StateEngine.Opener losing =
-                folder -> {
+        CheckpointEngine.Opener losing =
+                directory -> {
                     if (opens.incrementAndGet() == 2) {
-                        disk.delete(folder);
-                        disk.makeFolder(folder);
+                        disk.delete(directory);
+                        disk.makeDirectory(directory);
                     }
-                    return FileStateEngine.open(disk, folder);
+                    return FileCheckpointEngine.open(disk, directory);
                 };
         var restore = new BackupRestore(disk, losing, SMALL, ids::nextLong);
         assertThrows(
-                DamagedException.class, () -> restore.restore(tree(10), target("second"), TIME));
+                CorruptDataException.class,
+                () -> restore.restore(tree(10), target("second"), TIME));
         assertUntouched(disk, files);
     }
 
@@ -388,10 +393,10 @@ final class BackupRestoreTest {
         var disk = new CrashingDisk();
         restorer(disk).restore(tree(1), target(null), TIME);
         var other = new BackupRestore.Target("copy", line(5), 0, "first");
-        IOException refusal =
+        IOException rejection =
                 assertThrows(
                         StoreException.class, () -> restorer(disk).restore(tree(1), other, TIME));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("myid 4"), refusal::toString);
+        assertTrue(String.valueOf(rejection.getMessage()).contains("myid 4"), rejection::toString);
         assertNotNull(open(disk, null).recovered().tree().stat("/a/1"));
     }
 }

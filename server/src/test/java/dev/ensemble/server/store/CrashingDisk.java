@@ -46,7 +46,7 @@ public final class CrashingDisk implements Disk {
 
     private record Change(Map<String, @Nullable Node> names) {}
 
-    private static final class Folder implements Node {
+    private static final class Directory implements Node {
         final TreeMap<String, Node> names = new TreeMap<>();
         final TreeMap<String, Node> durable = new TreeMap<>();
         final List<Change> pending = new ArrayList<>();
@@ -85,7 +85,7 @@ public final class CrashingDisk implements Disk {
         boolean hasBadSector;
     }
 
-    private final Folder root = new Folder();
+    private final Directory root = new Directory();
     private long operations;
     private Runnable beforeNextOperation = () -> {};
     private long crashAt = Long.MAX_VALUE;
@@ -128,8 +128,8 @@ public final class CrashingDisk implements Disk {
 
     private static long used(Node node) {
         return switch (node) {
-            case Folder folder ->
-                    folder.names.values().stream().mapToLong(CrashingDisk::used).sum();
+            case Directory directory ->
+                    directory.names.values().stream().mapToLong(CrashingDisk::used).sum();
             case Content content -> content.bytes.length;
         };
     }
@@ -169,19 +169,19 @@ public final class CrashingDisk implements Disk {
         return found;
     }
 
-    private static void copy(Folder from, Folder to, Loss loss, Random random) {
+    private static void copy(Directory from, Directory to, Loss loss, Random random) {
         var names = new TreeMap<>(from.durable);
         for (Change change : from.pending) {
             if (survives(loss, random)) {
-                Folder.apply(change, names);
+                Directory.apply(change, names);
             }
         }
         names.forEach((name, node) -> {
             Node copied =
                     switch (node) {
-                        case Folder folder -> {
-                            var copy = new Folder();
-                            copy(folder, copy, loss, random);
+                        case Directory directory -> {
+                            var copy = new Directory();
+                            copy(directory, copy, loss, random);
                             yield copy;
                         }
                         case Content content -> copy(content, loss, random);
@@ -237,7 +237,7 @@ public final class CrashingDisk implements Disk {
     private @Nullable Node find(String name) {
         Node at = root;
         for (String part : name.isEmpty() ? List.<String>of() : List.of(name.split("/", -1))) {
-            at = at instanceof Folder folder ? folder.names.get(part) : null;
+            at = at instanceof Directory directory ? directory.names.get(part) : null;
             if (at == null) {
                 return null;
             }
@@ -245,10 +245,10 @@ public final class CrashingDisk implements Disk {
         return at;
     }
 
-    private Folder parent(String name) throws IOException {
+    private Directory parent(String name) throws IOException {
         String path = name.substring(0, Math.max(0, name.lastIndexOf('/')));
-        if (find(path) instanceof Folder folder) {
-            return folder;
+        if (find(path) instanceof Directory directory) {
+            return directory;
         }
         throw new NoSuchFileException(path);
     }
@@ -265,8 +265,10 @@ public final class CrashingDisk implements Disk {
     }
 
     @Override
-    public List<String> list(String folder) {
-        return find(folder) instanceof Folder found ? List.copyOf(found.names.keySet()) : List.of();
+    public List<String> list(String directory) {
+        return find(directory) instanceof Directory found
+                ? List.copyOf(found.names.keySet())
+                : List.of();
     }
 
     @Override
@@ -278,10 +280,10 @@ public final class CrashingDisk implements Disk {
     }
 
     @Override
-    public void makeFolder(String name) throws IOException {
+    public void makeDirectory(String name) throws IOException {
         if (find(name) == null) {
             step();
-            parent(name).change(single(lastName(name), new Folder()));
+            parent(name).change(single(lastName(name), new Directory()));
         }
     }
 
@@ -333,14 +335,14 @@ public final class CrashingDisk implements Disk {
     }
 
     @Override
-    public void syncFolder(String name) throws IOException {
-        if (!(find(name) instanceof Folder folder)) {
+    public void syncDirectory(String name) throws IOException {
+        if (!(find(name) instanceof Directory directory)) {
             throw new NoSuchFileException(name);
         }
         step();
-        folder.pending.clear();
-        folder.durable.clear();
-        folder.durable.putAll(folder.names);
+        directory.pending.clear();
+        directory.durable.clear();
+        directory.durable.putAll(directory.names);
     }
 
     @Override
@@ -362,7 +364,7 @@ public final class CrashingDisk implements Disk {
     }
 
     @Override
-    public long freeBytes(String folder) {
+    public long freeBytes(String directory) {
         return Math.max(0, capacity - used(root));
     }
 

@@ -41,7 +41,7 @@ public final class CrashingMirrorDisk {
     public MirrorStore openMirror() throws IOException {
         return MirrorStore.open(
                 disk,
-                folder -> FileStateEngine.open(disk, folder),
+                directory -> FileCheckpointEngine.open(disk, directory),
                 HashKey.KNOWN,
                 SMALL,
                 random::nextLong);
@@ -52,7 +52,7 @@ public final class CrashingMirrorDisk {
         try (Store store =
                 Store.open(
                         disk,
-                        folder -> FileStateEngine.open(disk, folder),
+                        directory -> FileCheckpointEngine.open(disk, directory),
                         myid,
                         HashKey.KNOWN,
                         SMALL,

@@ -30,9 +30,9 @@ import dev.ensemble.server.store.log.LogScan;
 import dev.ensemble.server.store.log.LogSearch;
 import dev.ensemble.server.store.log.Segment;
 import dev.ensemble.server.store.log.TxnLog;
-import dev.ensemble.server.store.state.CurrentFolders;
-import dev.ensemble.server.store.state.StateEngine;
-import dev.ensemble.server.store.state.StateStore;
+import dev.ensemble.server.store.state.CheckpointEngine;
+import dev.ensemble.server.store.state.CheckpointStore;
+import dev.ensemble.server.store.state.CurrentDirectories;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.zab.DiskOp;
 
@@ -53,7 +53,8 @@ import java.util.stream.LongStream;
 /// a checkpoint at the 30th, and was killed.
 final class DamageRecoveryTest {
     private final Random random = new Random(1);
-    private final StateEngine.Opener opener = folder -> FileStateEngine.open(this.disk, folder);
+    private final CheckpointEngine.Opener opener =
+            directory -> FileCheckpointEngine.open(this.disk, directory);
 
     private CrashingDisk disk = new CrashingDisk();
     private StoreOptions options = TestStoreOptions.TINY;
@@ -255,7 +256,7 @@ final class DamageRecoveryTest {
         disk.delete("state.1");
         RecoveredData found = start();
         assertNull(found.damage());
-        assertEquals(zxid(39), found.stateZxid());
+        assertEquals(zxid(39), found.checkpointZxid());
         assertEquals(zxid(40), found.logEnd());
         assertEquals(tree(39).digest(), start().tree().digest());
     }
@@ -263,13 +264,13 @@ final class DamageRecoveryTest {
     @Test
     void logAfterAnEmptiedCheckpointIsNotHeldInTheHeap() throws IOException {
         killedMember(false);
-        StateStore.create(disk, opener, "state.1");
+        CheckpointStore.create(disk, opener, "state.1");
         options = options.withMemory(new StoreOptions.Memory(_ -> 2000, 1000), 1000);
         for (int starts = 0; starts < 2; starts++) {
             try (Store store = open()) {
                 RecoveredData found = store.recovered();
                 assertNull(found.damage());
-                assertEquals(zxid(39), store.stateZxid());
+                assertEquals(zxid(39), store.checkpointZxid());
                 assertEquals(1, found.log().size());
                 assertEquals(tree(39).digest(), found.tree().digest());
             }
@@ -355,7 +356,7 @@ final class DamageRecoveryTest {
         disk.rename("state.1", "state.2");
         disk.rename("log.1", "log.2");
         assertEquals(zxid(40), start().logEnd());
-        assertEquals(new CurrentFolders(2, 2), CurrentFolders.read(disk));
+        assertEquals(new CurrentDirectories(2, 2), CurrentDirectories.read(disk));
     }
 
     @ParameterizedTest

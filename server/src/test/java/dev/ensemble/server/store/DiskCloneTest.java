@@ -19,7 +19,7 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.DiskClone.Outcome;
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.state.RocksEngine;
@@ -179,8 +179,9 @@ final class DiskCloneTest {
     /// Returns whether the clone was interrupted.
     private boolean cloneUntilKilled(DiskCopy own, int myid, int changes) throws IOException {
         var left = new AtomicInteger(changes);
-        try (var state = FolderDisk.lock(own.stateDirectory());
-                var logVolume = own.hasTwoVolumes() ? FolderDisk.lock(own.logDirectory()) : state) {
+        try (var state = FileSystemDisk.lock(own.stateDirectory());
+                var logVolume =
+                        own.hasTwoVolumes() ? FileSystemDisk.lock(own.logDirectory()) : state) {
             Disk log = killedAfter(logVolume, left);
             new DiskClone(
                             own,
@@ -316,8 +317,8 @@ final class DiskCloneTest {
             file.write(0);
         }
 
-        var refused = assertInstanceOf(Outcome.Unusable.class, clone(own, 1));
-        assertTrue(refused.reason().contains("--allow-incomplete"), refused::reason);
+        var rejected = assertInstanceOf(Outcome.Unusable.class, clone(own, 1));
+        assertTrue(rejected.reason().contains("--allow-incomplete"), rejected::reason);
         assertFalse(Files.exists(own.logDirectory().resolve(DiskClone.SOURCE)));
 
         DiskClone.run(own, request(1, true), warnings::add, 0);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 
@@ -157,7 +157,7 @@ final class EpochsFileTest {
         for (int block = 0; block < BLOCKS; block++) {
             overwrite(block, new byte[BLOCK_BYTES]);
         }
-        assertThrows(DamagedException.class, this::read);
+        assertThrows(CorruptDataException.class, this::read);
     }
 
     /// A block of another slot may be older than its position suggests.
@@ -169,7 +169,7 @@ final class EpochsFileTest {
         for (int block = 0; block < BLOCKS; block++) {
             overwrite(block, block < 2 ? new byte[BLOCK_BYTES] : first);
         }
-        assertThrows(DamagedException.class, this::read);
+        assertThrows(CorruptDataException.class, this::read);
     }
 
     @Test

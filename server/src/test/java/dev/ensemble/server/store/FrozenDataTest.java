@@ -63,18 +63,19 @@ final class FrozenDataTest {
     @Test
     void dataOfEarlierReleasesIsUnchanged(@TempDir Path temporary) throws Exception {
         for (int version = 1; version <= FrozenFormats.VERSION; version++) {
-            Path folder = temporary.resolve("" + version);
-            unpack(FrozenFormats.read(version, DATA), folder);
+            Path directory = temporary.resolve("" + version);
+            unpack(FrozenFormats.read(version, DATA), directory);
             String content =
                     new String(FrozenFormats.read(version, CONTENT), StandardCharsets.UTF_8);
-            assertEquals(content, content(folder));
-            assertEquals(content, content(folder), "also after this build has been at work in it");
+            assertEquals(content, content(directory));
+            assertEquals(
+                    content, content(directory), "also after this build has been at work in it");
         }
     }
 
-    private static String content(Path folder) throws IOException {
+    private static String content(Path directory) throws IOException {
         var lines = new ArrayList<String>();
-        try (Store store = Store.open(folder, MYID, HashKey.KNOWN, SMALL)) {
+        try (Store store = Store.open(directory, MYID, HashKey.KNOWN, SMALL)) {
             RecoveredData found = store.recovered();
             lines.add("warnings " + found.warnings());
             MemberIdentity identity = found.identity();
@@ -90,7 +91,7 @@ final class FrozenDataTest {
             lines.add(
                     String.format(
                             "state %s, committed %s",
-                            Zxid.text(found.stateZxid()), Zxid.text(found.committedZxid())));
+                            Zxid.text(found.checkpointZxid()), Zxid.text(found.committedZxid())));
             var codec = new TxnCodec();
             for (LogEntry entry : found.log()) {
                 Payload payload = entry.payload();
@@ -195,9 +196,9 @@ final class FrozenDataTest {
     static void main(String[] arguments) throws Exception {
         Path resources = Path.of(arguments[0]);
         FrozenFormats.write(resources, SCHEMA, StoreProto.getDescriptor().toProto().toByteArray());
-        Path folder = Files.createTempDirectory("frozen");
-        fill(folder);
-        byte[] packed = pack(folder);
+        Path directory = Files.createTempDirectory("frozen");
+        fill(directory);
+        byte[] packed = pack(directory);
         FrozenFormats.write(resources, DATA, packed);
         // The text is generated from the packed data, so that the two match.
         Path again = Files.createTempDirectory("frozen");
@@ -205,10 +206,10 @@ final class FrozenDataTest {
         FrozenFormats.write(resources, CONTENT, content(again).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void fill(Path folder) throws Exception {
+    private static void fill(Path directory) throws Exception {
         var codec = new TxnCodec();
         var jobs = new ArrayList<DiskOperations.Job>();
-        try (Store store = Store.open(folder, MYID, HashKey.KNOWN, SMALL)) {
+        try (Store store = Store.open(directory, MYID, HashKey.KNOWN, SMALL)) {
             MemberIdentity identity =
                     store.recovered()
                             .identity()
@@ -263,19 +264,19 @@ final class FrozenDataTest {
                 new Txn.Create("/container", new byte[0], Acl.OPEN, Long.MIN_VALUE),
                 new Txn.SetData("/a", new byte[] {4}, 1),
                 new Txn.Create("/gone", data, Acl.OPEN, 0),
-                new Txn.Refused(Code.NODE_EXISTS),
+                new Txn.Rejected(Code.NODE_EXISTS),
                 new Txn.Delete("/gone"),
                 new Txn.SetAcl("/a/ü", acl, 1),
                 new Txn.Multi(
                         List.of(new Txn.Check("/a"), new Txn.Create("/m", data, Acl.OPEN, 0))));
     }
 
-    private static byte[] pack(Path folder) throws IOException {
+    private static byte[] pack(Path directory) throws IOException {
         var bytes = new ByteArrayOutputStream();
         try (var zip = new ZipOutputStream(bytes);
-                Stream<Path> files = Files.walk(folder)) {
+                Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-                zip.putNextEntry(new ZipEntry(folder.relativize(file).toString()));
+                zip.putNextEntry(new ZipEntry(directory.relativize(file).toString()));
                 zip.write(Files.readAllBytes(file));
                 zip.closeEntry();
             }
@@ -283,10 +284,10 @@ final class FrozenDataTest {
         return bytes.toByteArray();
     }
 
-    private static void unpack(byte[] packed, Path folder) throws IOException {
+    private static void unpack(byte[] packed, Path directory) throws IOException {
         try (var zip = new ZipInputStream(new ByteArrayInputStream(packed))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = folder.resolve(entry.getName());
+                Path file = directory.resolve(entry.getName());
                 Files.createDirectories(file.getParent());
                 Files.write(file, zip.readAllBytes());
             }

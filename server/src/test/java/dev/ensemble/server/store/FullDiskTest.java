@@ -12,7 +12,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
@@ -37,7 +37,7 @@ final class FullDiskTest {
             new StoreOptions(
                     4 << 20, 64 << 10, 256 << 10, 1 << 20, StoreOptions.LogRetention.NONE, 2);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private @Nullable SmallVolume mounted;
     private Tree tree = Tree.initial();
@@ -45,7 +45,7 @@ final class FullDiskTest {
 
     @BeforeEach
     void mount() throws IOException {
-        mounted = SmallVolume.mount(folder.resolve("volume"), 32);
+        mounted = SmallVolume.mount(directory.resolve("volume"), 32);
     }
 
     @AfterEach
@@ -60,7 +60,7 @@ final class FullDiskTest {
     }
 
     private Store open() throws IOException {
-        return Store.open(volume().folder().resolve("data"), 1, HashKey.KNOWN, SMALL);
+        return Store.open(volume().directory().resolve("data"), 1, HashKey.KNOWN, SMALL);
     }
 
     private void perform(Store store, DiskOp op) throws IOException {
@@ -122,11 +122,11 @@ final class FullDiskTest {
             joinEnsemble(store);
             write(store, 1000);
             volume().fill();
-            assertThrows(NoSpaceException.class, () -> store.stateStore().flush(tree));
-            assertThrows(NoSpaceException.class, () -> store.stateStore().flush(tree));
+            assertThrows(NoSpaceException.class, () -> store.checkpointStore().flush(tree));
+            assertThrows(NoSpaceException.class, () -> store.checkpointStore().flush(tree));
             volume().empty();
-            assertEquals(tree.zxid(), store.stateStore().flush(tree));
-            assertEquals(tree.zxid(), store.stateStore().flush(tree));
+            assertEquals(tree.zxid(), store.checkpointStore().flush(tree));
+            assertEquals(tree.zxid(), store.checkpointStore().flush(tree));
         }
     }
 
@@ -180,13 +180,13 @@ final class FullDiskTest {
     }
 
     private Disk log() {
-        return FolderDisk.openReadOnly(folder.resolve("log"));
+        return FileSystemDisk.openReadOnly(directory.resolve("log"));
     }
 
     private Store openBoth() throws IOException {
         return Store.open(
-                volume().folder().resolve("data"),
-                folder.resolve("log"),
+                volume().directory().resolve("data"),
+                directory.resolve("log"),
                 1,
                 HashKey.KNOWN,
                 SMALL,
@@ -201,9 +201,9 @@ final class FullDiskTest {
             write(store, 10);
         }
         volume().fill();
-        var refused = assertThrows(NoSpaceException.class, () -> open().close());
+        var rejected = assertThrows(NoSpaceException.class, () -> open().close());
         assertTrue(
-                String.valueOf(refused.getMessage()).startsWith("the disk is full, 0 bytes"),
-                refused::getMessage);
+                String.valueOf(rejected.getMessage()).startsWith("the disk is full, 0 bytes"),
+                rejected::getMessage);
     }
 }

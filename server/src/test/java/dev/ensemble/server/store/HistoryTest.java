@@ -286,7 +286,7 @@ final class HistoryTest {
                     NoSpaceException.class,
                     () ->
                             history.store
-                                    .stateStore()
+                                    .checkpointStore()
                                     .flush(
                                             history.tree(),
                                             from ->

@@ -24,7 +24,7 @@ import java.util.Random;
 final class KillIT {
     private static final int KILLS = 4;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void whatWasConfirmedSurvivesKill() throws Exception {
@@ -32,7 +32,7 @@ final class KillIT {
         long flushed = 0;
         for (int kill = 0; kill < KILLS; kill++) {
             long confirmed = runAndKill(1 + random.nextInt(600));
-            try (Store store = Store.open(folder, 1, HashKey.KNOWN, KilledMember.OPTIONS)) {
+            try (Store store = Store.open(directory, 1, HashKey.KNOWN, KilledMember.OPTIONS)) {
                 RecoveredData found = store.recovered();
                 assertEquals(List.of(), found.warnings());
                 assertTrue(
@@ -40,7 +40,7 @@ final class KillIT {
                         confirmed + " was confirmed, found " + found);
                 assertEquals(1, found.currentEpoch());
                 check(found);
-                flushed = found.stateZxid();
+                flushed = found.checkpointZxid();
             }
         }
         assertTrue(flushed > 0, "nothing was ever flushed");
@@ -64,7 +64,9 @@ final class KillIT {
         Process process =
                 new ProcessBuilder(
                                 ServerJvm.command(
-                                        List.of(), KilledMember.class.getName(), folder.toString()))
+                                        List.of(),
+                                        KilledMember.class.getName(),
+                                        directory.toString()))
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
         long confirmed = 0;

@@ -38,8 +38,8 @@ final class LearnerNeedsTest {
     private long ticket;
 
     @Test
-    void theLogIsKeptOnlyWhileALearnerLags(@TempDir Path folder) throws Exception {
-        try (Store store = Store.open(folder, 1, HashKey.KNOWN, SMALL, null)) {
+    void theLogIsKeptOnlyWhileALearnerLags(@TempDir Path directory) throws Exception {
+        try (Store store = Store.open(directory, 1, HashKey.KNOWN, SMALL, null)) {
             LogWriter log = store.startLog(listener());
             Tree tree = write(log, store.recovered().tree());
             LearnerNeeds needs = store.learnerNeeds();
@@ -53,8 +53,9 @@ final class LearnerNeedsTest {
 
     /// A transfer may fail at any time, and the learner then asks for the same tree again.
     @Test
-    void aPromisedTreeIsKeptUntilTheLearnerHasInstalledIt(@TempDir Path folder) throws Exception {
-        try (Store store = Store.open(folder, 1, HashKey.KNOWN, SMALL, null)) {
+    void aPromisedTreeIsKeptUntilTheLearnerHasInstalledIt(@TempDir Path directory)
+            throws Exception {
+        try (Store store = Store.open(directory, 1, HashKey.KNOWN, SMALL, null)) {
             Tree tree =
                     Tree.initial()
                             .apply(800, new TxnHeader(0, 1, 1, 1, 1), new Txn.Check("/"))

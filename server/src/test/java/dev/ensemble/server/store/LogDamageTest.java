@@ -10,7 +10,7 @@ import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogFormat;
@@ -177,7 +177,7 @@ final class LogDamageTest {
             log.append(batch(10, 1, 2));
             int inFirstEntry = LogFormat.SEGMENT_HEADER_BYTES + LogFormat.BATCH_HEADER_BYTES + 20;
             disk.flip("log.1/" + Segment.name(Zxid.of(1, 1)), inFirstEntry, 0);
-            assertThrows(DamagedException.class, () -> log.truncate(Zxid.of(1, 1), Zxid.NONE));
+            assertThrows(CorruptDataException.class, () -> log.truncate(Zxid.of(1, 1), Zxid.NONE));
         }
     }
 
@@ -251,7 +251,7 @@ final class LogDamageTest {
     }
 
     @Test
-    void gapsAreRefused() throws IOException {
+    void gapsAreRejected() throws IOException {
         try (TxnLog log = create()) {
             log.append(batch(10, 1));
             assertThrows(IllegalStateException.class, () -> log.append(batch(10, 3)));

@@ -74,7 +74,7 @@ final class LogWriterTest {
     private Store open(StoreOptions options) throws IOException {
         return Store.open(
                 disk,
-                folder -> FileStateEngine.open(disk, folder),
+                directory -> FileCheckpointEngine.open(disk, directory),
                 1,
                 HashKey.KNOWN,
                 options,
@@ -155,7 +155,7 @@ final class LogWriterTest {
             try (Store store =
                     Store.open(
                             failed,
-                            folder -> FileStateEngine.open(failed, folder),
+                            directory -> FileCheckpointEngine.open(failed, directory),
                             1,
                             HashKey.KNOWN,
                             small,

@@ -36,7 +36,7 @@ final class MirrorStoreTest {
     private MirrorStore open(CrashingDisk disk) throws IOException {
         return MirrorStore.open(
                 disk,
-                folder -> FileStateEngine.open(disk, folder),
+                directory -> FileCheckpointEngine.open(disk, directory),
                 HashKey.KNOWN,
                 SMALL,
                 ids::nextLong);
@@ -45,7 +45,7 @@ final class MirrorStoreTest {
     private Store openMember(CrashingDisk disk) throws IOException {
         return Store.open(
                 disk,
-                folder -> FileStateEngine.open(disk, folder),
+                directory -> FileCheckpointEngine.open(disk, directory),
                 4,
                 HashKey.KNOWN,
                 SMALL,
@@ -126,7 +126,7 @@ final class MirrorStoreTest {
         assertThrows(StoreException.class, () -> open(member));
 
         var other = new CrashingDisk();
-        other.makeFolder("state.7");
+        other.makeDirectory("state.7");
         e = assertThrows(StoreException.class, () -> open(other));
         assertTrue(String.valueOf(e.getMessage()).contains("state.7"), e::toString);
         assertEquals(List.of("state.7"), other.list(Disk.ROOT));

@@ -48,7 +48,7 @@ final class QuorumLossRecoveryTest {
     private Store open(@Nullable QuorumLossRecovery recovery) throws IOException {
         return Store.open(
                 disk,
-                folder -> FileStateEngine.open(disk, folder),
+                directory -> FileCheckpointEngine.open(disk, directory),
                 1,
                 HashKey.KNOWN,
                 SMALL,
@@ -249,13 +249,14 @@ final class QuorumLossRecoveryTest {
     }
 
     @Test
-    void survivorWithAShorterLogIsRefusedUnchanged() throws IOException {
+    void survivorWithAShorterLogIsRejectedUnchanged() throws IOException {
         MemberIdentity identity = member();
         var decision = new QuorumLossRecovery("first", 1, END + 1);
-        var refusal = assertThrows(StoreException.class, () -> open(decision).close());
+        var rejection = assertThrows(StoreException.class, () -> open(decision).close());
         assertTrue(
-                String.valueOf(refusal.getMessage()).contains("its log ends at " + Zxid.text(END)),
-                refusal::getMessage);
+                String.valueOf(rejection.getMessage())
+                        .contains("its log ends at " + Zxid.text(END)),
+                rejection::getMessage);
         try (Store store = open(null)) {
             assertEquals(END, store.recovered().logEnd());
             assertEquals(4, store.recovered().acceptedEpoch());
@@ -265,25 +266,26 @@ final class QuorumLossRecoveryTest {
     }
 
     @Test
-    void survivorWithDistrustedDataIsRefused() throws IOException {
+    void survivorWithDistrustedDataIsRejected() throws IOException {
         member();
         try (Store store = open(null)) {
             store.distrust("a digest in the minority");
         }
-        var refusal = assertThrows(StoreException.class, () -> open(recovery("first", 1)).close());
+        var rejection =
+                assertThrows(StoreException.class, () -> open(recovery("first", 1)).close());
         assertTrue(
-                String.valueOf(refusal.getMessage()).contains("that data is missing or corrupt"),
-                refusal::getMessage);
+                String.valueOf(rejection.getMessage()).contains("that data is missing or corrupt"),
+                rejection::getMessage);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "a,1", "a,1,7", "a b,1,0x7", "a,x,0x7", "a,1,0x", "a,1,0xG"})
-    void invalidDecisionIsRefused(String text) {
-        var refusal =
+    void invalidDecisionIsRejected(String text) {
+        var rejection =
                 assertThrows(IllegalArgumentException.class, () -> QuorumLossRecovery.parse(text));
         assertTrue(
-                String.valueOf(refusal.getMessage()).startsWith("'" + text + "' must be"),
-                refusal::getMessage);
+                String.valueOf(rejection.getMessage()).startsWith("'" + text + "' must be"),
+                rejection::getMessage);
     }
 
     @Test

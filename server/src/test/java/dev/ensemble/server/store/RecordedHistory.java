@@ -24,7 +24,7 @@ import dev.ensemble.server.tree.Subtree;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.edit.Edit;
 import dev.ensemble.server.tree.edit.EditBatch;
-import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.DiskOp;
 
@@ -71,7 +71,7 @@ final class RecordedHistory {
         store =
                 Store.open(
                         disk,
-                        folder -> FileStateEngine.open(disk, folder),
+                        directory -> FileCheckpointEngine.open(disk, directory),
                         1,
                         HashKey.KNOWN,
                         TestStoreOptions.TINY,
@@ -183,8 +183,8 @@ final class RecordedHistory {
     }
 
     /// Commits the operator's change of a tenant.
-    void change(ClaimChange change) throws IOException {
-        commitAsServer(((ClaimChange.Decision.Propose) change.decide(tree())).txn());
+    void change(TenantChange change) throws IOException {
+        commitAsServer(((TenantChange.Decision.Propose) change.decide(tree())).txn());
     }
 
     void commitAsServer(Txn txn) throws IOException {
@@ -309,13 +309,14 @@ final class RecordedHistory {
     void trim() throws IOException {
         store.trimHistory();
         store.diskOperations()
-                .perform(List.of(new DiskOperations.TrimLog(store.stateZxid())), _ -> {});
+                .perform(List.of(new DiskOperations.TrimLog(store.checkpointZxid())), _ -> {});
     }
 
     /// Returns the checkpoint and log files with this suffix, oldest first.
     List<String> files(String suffix) {
         return disk.list(Disk.ROOT).stream()
-                .flatMap(folder -> disk.list(folder).stream().map(name -> folder + "/" + name))
+                .flatMap(directory ->
+                        disk.list(directory).stream().map(name -> directory + "/" + name))
                 .filter(name -> name.endsWith(suffix))
                 .toList();
     }

@@ -18,7 +18,7 @@ import dev.ensemble.server.store.log.LogReader;
 import dev.ensemble.server.store.log.Segment;
 import dev.ensemble.server.store.scrub.Finding;
 import dev.ensemble.server.store.scrub.Scrub;
-import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.CurrentDirectories;
 import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.liveness.StartCounters;
 import dev.ensemble.server.zab.liveness.StartId;
@@ -108,16 +108,19 @@ final class ScrubTest {
         }
 
         List<String> segments() throws IOException {
-            return files(CurrentFolders.read(disk).logFolder(), Segment::isName);
+            return files(CurrentDirectories.read(disk).logDirectory(), Segment::isName);
         }
 
         List<String> undoFiles() throws IOException {
-            String folder = CurrentFolders.read(disk).stateFolder();
-            return files(folder, name -> name.endsWith(UndoFiles.SUFFIX));
+            String directory = CurrentDirectories.read(disk).stateDirectory();
+            return files(directory, name -> name.endsWith(UndoFiles.SUFFIX));
         }
 
-        private List<String> files(String folder, Predicate<String> wanted) {
-            return disk.list(folder).stream().filter(wanted).map(n -> folder + "/" + n).toList();
+        private List<String> files(String directory, Predicate<String> wanted) {
+            return disk.list(directory).stream()
+                    .filter(wanted)
+                    .map(n -> directory + "/" + n)
+                    .toList();
         }
 
         String file(Target target) throws IOException {
@@ -328,7 +331,7 @@ final class ScrubTest {
         member.disk.setFreeBytes(0);
         assertFalse(member.pass().getFirst().isRepaired());
         member.store.setLowOnSpace(true);
-        var trim = List.of(new DiskOperations.TrimLog(member.store.stateZxid()));
+        var trim = List.of(new DiskOperations.TrimLog(member.store.checkpointZxid()));
         member.store.diskOperations().perform(trim, _ -> {});
         assertTrue(member.disk.exists(first));
 

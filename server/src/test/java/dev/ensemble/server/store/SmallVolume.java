@@ -17,21 +17,21 @@ public final class SmallVolume implements AutoCloseable {
     private static final String FILLER = "filler";
     private static final int PIECE_BYTES = 64 << 10;
 
-    private final Path folder;
+    private final Path directory;
 
-    private SmallVolume(Path folder) {
-        this.folder = folder;
+    private SmallVolume(Path directory) {
+        this.directory = directory;
     }
 
     /// Mounts a volume. Skips the test with a message if this process has no permission to mount.
-    public static SmallVolume mount(Path folder, int megabytes) throws IOException {
-        Files.createDirectories(folder);
+    public static SmallVolume mount(Path directory, int megabytes) throws IOException {
+        Files.createDirectories(directory);
         String size = "size=" + megabytes + "m";
-        String said = run("mount", "-t", "tmpfs", "-o", size, "tmpfs", folder.toString());
+        String said = run("mount", "-t", "tmpfs", "-o", size, "tmpfs", directory.toString());
         if (said != null) {
             abort("needs the right to mount a file system: " + said);
         }
-        return new SmallVolume(folder);
+        return new SmallVolume(directory);
     }
 
     /// Returns the output if the command failed, otherwise null.
@@ -51,15 +51,15 @@ public final class SmallVolume implements AutoCloseable {
         }
     }
 
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     /// Uses up all free space, as another process might.
     public void fill() throws IOException {
         try (FileChannel file =
                 FileChannel.open(
-                        folder.resolve(FILLER),
+                        directory.resolve(FILLER),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.APPEND)) {
             while (true) {
@@ -77,16 +77,16 @@ public final class SmallVolume implements AutoCloseable {
 
     /// Frees the space used by [#fill].
     public void empty() throws IOException {
-        Files.deleteIfExists(folder.resolve(FILLER));
+        Files.deleteIfExists(directory.resolve(FILLER));
     }
 
     public long free() throws IOException {
-        return Files.getFileStore(folder).getUsableSpace();
+        return Files.getFileStore(directory).getUsableSpace();
     }
 
     @Override
     public void close() throws IOException {
-        String said = run("umount", folder.toString());
+        String said = run("umount", directory.toString());
         if (said != null) {
             throw new IOException(said);
         }

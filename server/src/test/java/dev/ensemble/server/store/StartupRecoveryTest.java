@@ -50,7 +50,7 @@ final class StartupRecoveryTest {
     private Store open(int myid) throws IOException {
         return Store.open(
                 disk,
-                folder -> FileStateEngine.open(disk, folder),
+                directory -> FileCheckpointEngine.open(disk, directory),
                 myid,
                 HashKey.KNOWN,
                 options,
@@ -96,7 +96,7 @@ final class StartupRecoveryTest {
             RecoveredData found = store.recovered();
             assertEquals(identity.incarnation(), found.identity().incarnation());
             assertEquals(Map.of(1, 5L), found.identity().voterIncarnations());
-            assertEquals(Zxid.of(1, 30), found.stateZxid());
+            assertEquals(Zxid.of(1, 30), found.checkpointZxid());
             assertEquals(10, found.log().size());
             assertEquals(Zxid.of(1, 40), found.logEnd());
             assertEquals(Zxid.of(1, 39), found.committedZxid());
@@ -133,7 +133,7 @@ final class StartupRecoveryTest {
         try (Store store = open(1)) {
             store.flush(tree(39));
             store.diskOperations()
-                    .perform(List.of(new DiskOperations.TrimLog(store.stateZxid())), _ -> {});
+                    .perform(List.of(new DiskOperations.TrimLog(store.checkpointZxid())), _ -> {});
         }
         assertTrue(segments > 1);
         assertEquals(1, segments());
@@ -172,7 +172,7 @@ final class StartupRecoveryTest {
         try (Store store = open(1)) {
             store.flush(tree(100));
             store.diskOperations()
-                    .perform(List.of(new DiskOperations.TrimLog(store.stateZxid())), _ -> {});
+                    .perform(List.of(new DiskOperations.TrimLog(store.checkpointZxid())), _ -> {});
         }
         assertEquals(Math.min(kept, full), segments() - 1);
     }
@@ -230,7 +230,7 @@ final class StartupRecoveryTest {
     }
 
     @Test
-    void truncationBelowTheStateIsRefused() throws Exception {
+    void truncationBelowTheStateIsRejected() throws Exception {
         member();
         try (Store store = open(1)) {
             assertThrows(
@@ -269,7 +269,7 @@ final class StartupRecoveryTest {
     }
 
     @Test
-    void anotherMembersFolderIsRefused() throws Exception {
+    void anotherMembersDirectoryIsRejected() throws Exception {
         member();
         var e = assertThrows(StoreException.class, () -> open(2));
         assertEquals(
@@ -279,7 +279,7 @@ final class StartupRecoveryTest {
     }
 
     @Test
-    void dataWithoutIdentityIsRefused() throws Exception {
+    void dataWithoutIdentityIsRejected() throws Exception {
         member();
         disk.delete("identity");
         String message =

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.TestEffort;
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.CurrentDirectories;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,7 +153,8 @@ final class StoreCrashTest {
         var disk = new CrashingDisk();
         model.open(disk);
         model.work(12);
-        for (String log : disk.list(Disk.ROOT).stream().filter(CurrentFolders::isLog).toList()) {
+        for (String log :
+                disk.list(Disk.ROOT).stream().filter(CurrentDirectories::isLog).toList()) {
             disk.delete(log + "/reserve.0");
             disk.delete(log + "/reserve.1");
         }
@@ -183,7 +184,7 @@ final class StoreCrashTest {
     /// A flush on a full disk changes nothing, and succeeds once there is space.
     @Test
     void flushSucceedsOnceThereIsSpace() throws Exception {
-        int refused = 0;
+        int rejected = 0;
         for (long seed = 0; seed < 20; seed++) {
             var model = new StoreModel(seed);
             var disk = new CrashingDisk();
@@ -191,13 +192,13 @@ final class StoreCrashTest {
             model.work(12);
             model.refill();
             disk.setFreeBytes(0);
-            refused += model.workOnFullDisk(8);
+            rejected += model.workOnFullDisk(8);
             disk.setFreeBytes(1 << 20);
             model.work(10);
             model.store().close();
             model.open(disk);
         }
-        assertTrue(refused > 5, "only " + refused + " flushes found no space");
+        assertTrue(rejected > 5, "only " + rejected + " flushes found no space");
     }
 
     /// If checking whether a file exists fails, startup must fail and not treat the file as lost.
@@ -219,9 +220,9 @@ final class StoreCrashTest {
             model.store().close();
             failed++;
         }
-        for (String folder :
-                disk.list(Disk.ROOT).stream().filter(CurrentFolders::isData).toList()) {
-            disk.hide(folder);
+        for (String directory :
+                disk.list(Disk.ROOT).stream().filter(CurrentDirectories::isData).toList()) {
+            disk.hide(directory);
             try {
                 model.open(disk);
             } catch (IOException _) {

@@ -111,7 +111,7 @@ final class StoreModel {
         store =
                 Store.open(
                         disk,
-                        folder -> FileStateEngine.open(disk, folder),
+                        directory -> FileCheckpointEngine.open(disk, directory),
                         MYID,
                         HashKey.KNOWN,
                         SMALL,
@@ -191,7 +191,7 @@ final class StoreModel {
                 || found.committedZxid() > moment.committed()) {
             return false;
         }
-        var behind = moment.history().tailMap(found.stateZxid(), false);
+        var behind = moment.history().tailMap(found.checkpointZxid(), false);
         if (found.log().size() != behind.size()) {
             return false;
         }
@@ -284,7 +284,7 @@ final class StoreModel {
     ///
     /// @return the number of flushes that found no space
     int workOnFullDisk(int count) throws IOException, InterruptedException {
-        int refused = 0;
+        int rejected = 0;
         for (int i = 0; i < count; i++) {
             switch (random.nextInt(10)) {
                 case 0 -> newEpoch();
@@ -293,7 +293,7 @@ final class StoreModel {
                     try {
                         flush();
                     } catch (NoSpaceException _) {
-                        refused++;
+                        rejected++;
                         store().diskOperations()
                                 .perform(
                                         List.of(new DiskOperations.FreeSpaceForState(1024)),
@@ -303,7 +303,7 @@ final class StoreModel {
                 default -> append();
             }
         }
-        return refused;
+        return rejected;
     }
 
     void append() throws IOException {
@@ -341,7 +341,7 @@ final class StoreModel {
     private Payload payload(long zxid) {
         Txn txn =
                 switch (random.nextInt(6)) {
-                    case 0 -> new Txn.Refused(Code.NO_NODE);
+                    case 0 -> new Txn.Rejected(Code.NO_NODE);
                     case 1 -> {
                         byte[] password = new byte[16];
                         random.nextBytes(password);
@@ -363,7 +363,7 @@ final class StoreModel {
     private void truncate() throws IOException {
         Moment was = latest();
         var open = List.copyOf(was.history().tailMap(was.committed(), true).keySet());
-        if (open.isEmpty() || was.committed() < store().stateZxid()) {
+        if (open.isEmpty() || was.committed() < store().checkpointZxid()) {
             return;
         }
         long zxid = open.get(random.nextInt(open.size()));

@@ -2,7 +2,6 @@ package dev.ensemble.server.store;
 
 import dev.ensemble.server.store.disk.StoreOptions;
 
-
 public final class TestStoreOptions {
     private static final int SEGMENT_BYTES = 4096;
     private static final int GROW_BYTES = 512;

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 
 @Timeout(600)
 final class TwoVolumesTest {
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     private final Random ids = new Random(1);
 
@@ -52,7 +52,12 @@ final class TwoVolumesTest {
     private Store open(String state, String log, int myid, StoreOptions options)
             throws IOException {
         return Store.open(
-                folder.resolve(state), folder.resolve(log), myid, HashKey.KNOWN, options, null);
+                directory.resolve(state),
+                directory.resolve(log),
+                myid,
+                HashKey.KNOWN,
+                options,
+                null);
     }
 
     /// Writes the data of a member with five transactions and a checkpoint at the third.
@@ -103,13 +108,13 @@ final class TwoVolumesTest {
     }
 
     private List<String> names(String of) throws IOException {
-        try (Stream<Path> names = Files.list(folder.resolve(of))) {
+        try (Stream<Path> names = Files.list(directory.resolve(of))) {
             return names.map(each -> each.getFileName() + "").sorted().toList();
         }
     }
 
-    private static String refusal(Throwable refused) {
-        return refused.getMessage() + "";
+    private static String rejection(Throwable rejected) {
+        return rejected.getMessage() + "";
     }
 
     @Test
@@ -118,12 +123,12 @@ final class TwoVolumesTest {
         MemberIdentity identity = write("s", "l", 1);
         assertEquals(List.of("lock", "state-identity", "state.1"), names("s"));
         assertTrue(names("l").containsAll(List.of("CURRENT", "epochs", "identity", "log.1")));
-        assertFalse(names("l").toString().contains("state"), () -> "" + folder);
+        assertFalse(names("l").toString().contains("state"), () -> "" + directory);
         try (Store store = open("s", "l", 1)) {
             RecoveredData found = store.recovered();
             assertEquals(List.of(), found.warnings());
             assertEquals(identity.incarnation(), found.identity().incarnation());
-            assertEquals(Zxid.of(1, 3), found.stateZxid());
+            assertEquals(Zxid.of(1, 3), found.checkpointZxid());
             assertEquals(Zxid.of(1, 5), found.logEnd());
             assertThrows(StoreException.class, () -> open("s", "l", 1), "it is in use");
         }
@@ -132,7 +137,7 @@ final class TwoVolumesTest {
 
     @Test
     @DisplayName("b347: dataDir and dataLogDir can be the same folder")
-    void sameFolderForBothIsOneVolume() throws Exception {
+    void sameDirectoryForBothIsOneVolume() throws Exception {
         write("d", "d", 1);
         try (Store store = open("d", "d", 1)) {
             assertEquals(Zxid.of(1, 5), store.recovered().logEnd());
@@ -141,16 +146,19 @@ final class TwoVolumesTest {
     }
 
     @Test
-    void volumesOfDifferentMembersAreRefused() throws Exception {
+    void volumesOfDifferentMembersAreRejected() throws Exception {
         write("s1", "l1", 1);
         write("s2", "l2", 2);
         write("s3", "l3", 1);
         for (String state : new String[] {"s2", "s3"}) {
-            StoreException refused = assertThrows(StoreException.class, () -> open(state, "l1", 1));
-            assertTrue(refusal(refused).contains("belong to different members"), refusal(refused));
+            StoreException rejected =
+                    assertThrows(StoreException.class, () -> open(state, "l1", 1));
+            assertTrue(
+                    rejection(rejected).contains("belong to different members"),
+                    rejection(rejected));
         }
         StoreException noLog = assertThrows(StoreException.class, () -> open("s1", "new", 1));
-        assertTrue(refusal(noLog).contains("whose log is not in dataLogDir"), refusal(noLog));
+        assertTrue(rejection(noLog).contains("whose log is not in dataLogDir"), rejection(noLog));
         // The rejected starts changed nothing, so the matching pairs still open.
         open("s1", "l1", 1).close();
         open("s2", "l2", 2).close();
@@ -177,8 +185,8 @@ final class TwoVolumesTest {
     void lostLogChangesTheIncarnationIfTrusted() throws Exception {
         MemberIdentity before = write("s", "l", 1);
         StoreOptions trusting = StoreOptions.DEFAULT.withTrustEmptyLog(true);
-        Files.createDirectories(folder.resolve("new"));
-        Files.writeString(folder.resolve("new/identity.tmp"), "half writ");
+        Files.createDirectories(directory.resolve("new"));
+        Files.writeString(directory.resolve("new/identity.tmp"), "half writ");
         try (Store store = open("s", "new", 1, trusting)) {
             RecoveredData found = store.recovered();
             assertEquals(MemberIdentity.State.BLANK, found.identity().state());
@@ -189,9 +197,9 @@ final class TwoVolumesTest {
         }
         assertTrue(names("s").contains("aside.state.1"), names("s").toString());
         open("s", "new", 1).close();
-        StoreException refused =
+        StoreException rejected =
                 assertThrows(StoreException.class, () -> open("s", "l", 1, trusting));
-        assertTrue(refusal(refused).contains("incarnation"), refusal(refused));
+        assertTrue(rejection(rejected).contains("incarnation"), rejection(rejected));
     }
 
     /// Crashes before each disk operation, on either volume.
@@ -239,7 +247,7 @@ final class TwoVolumesTest {
     private Store open(CrashingDisk log, CrashingDisk state) throws IOException {
         return Store.open(
                 TwoVolumes.of(log, state, true),
-                name -> FileStateEngine.open(state, name),
+                name -> FileCheckpointEngine.open(state, name),
                 1,
                 HashKey.KNOWN,
                 StoreOptions.DEFAULT,
@@ -294,7 +302,7 @@ final class TwoVolumesTest {
                         1, "m1", 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, 0);
         new BackupRestore(
                         TwoVolumes.of(log, state, true),
-                        name -> FileStateEngine.open(state, name),
+                        name -> FileCheckpointEngine.open(state, name),
                         StoreOptions.DEFAULT,
                         ids::nextLong)
                 .restore(
@@ -318,28 +326,31 @@ final class TwoVolumesTest {
     @Test
     void damagedLogIsNotTreatedAsLostVolume() throws Exception {
         write("s", "l", 1);
-        Files.delete(folder.resolve("l/identity"));
-        StoreException refused =
+        Files.delete(directory.resolve("l/identity"));
+        StoreException rejected =
                 assertThrows(
                         StoreException.class,
                         () -> open("s", "l", 1, StoreOptions.DEFAULT.withTrustEmptyLog(true)));
-        assertTrue(refusal(refused).contains("whose log is not in dataLogDir"), refusal(refused));
+        assertTrue(
+                rejection(rejected).contains("whose log is not in dataLogDir"),
+                rejection(rejected));
     }
 
     @Test
     void dataIsMovedToTwoVolumesAsTheErrorSays() throws Exception {
         MemberIdentity identity = write("d", "d", 1);
-        StoreException refused = assertThrows(StoreException.class, () -> open("d", "l", 1));
-        assertTrue(refusal(refused).contains("copy the file identity back"), refusal(refused));
+        StoreException rejected = assertThrows(StoreException.class, () -> open("d", "l", 1));
+        assertTrue(
+                rejection(rejected).contains("copy the file identity back"), rejection(rejected));
         for (String name : names("d")) {
             if (!name.startsWith("state.")) {
                 Files.move(
-                        folder.resolve("d/" + name),
-                        folder.resolve("l/" + name),
+                        directory.resolve("d/" + name),
+                        directory.resolve("l/" + name),
                         StandardCopyOption.REPLACE_EXISTING);
             }
         }
-        Files.copy(folder.resolve("l/identity"), folder.resolve("d/state-identity"));
+        Files.copy(directory.resolve("l/identity"), directory.resolve("d/state-identity"));
         try (Store store = open("d", "l", 1)) {
             assertEquals(identity.incarnation(), store.recovered().identity().incarnation());
             assertEquals(Zxid.of(1, 5), store.recovered().logEnd());

@@ -27,7 +27,7 @@ import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.Subtree;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.edit.Edit;
-import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
@@ -347,7 +347,7 @@ final class UndoTest {
                                         counting),
                         history.store.undoFiles(),
                         history.store.oldVersions(),
-                        history.treeAt(history.store.stateZxid()),
+                        history.treeAt(history.store.checkpointZxid()),
                         history.tree());
         view.read(view.begin(), view.tree().zxid(), _ -> true);
         int onePass = opens.getAndSet(0);
@@ -371,7 +371,7 @@ final class UndoTest {
         history.deleteAll(0, "/tenant/a");
         history.change(tenantWith(current));
         history.change(
-                new ClaimChange.ForgetRetired(
+                new TenantChange.ForgetRetired(
                         "/tenant", "owner", List.of(new Id("digest", "former:"))));
 
         var undo = new Undo("/tenant/a", to, history.tree().zxid(), true, false);
@@ -389,10 +389,10 @@ final class UndoTest {
         history.deleteAll(0, "/tenant/older");
         history.create(0, "/tenant/a", "");
         history.create(0, "/tenant/b", "");
-        history.change(new ClaimChange.EndAccess("/tenant", "owner"));
+        history.change(new TenantChange.EndAccess("/tenant", "owner"));
         long before = history.tree().zxid();
         for (String each : Subtree.paths(history.tree(), "/tenant").toList()) {
-            history.change(new ClaimChange.Delete("/tenant", "owner", List.of(each)));
+            history.change(new TenantChange.Delete("/tenant", "owner", List.of(each)));
         }
         var current = new Id("digest", "current:hash");
         history.change(tenantWith(current));
@@ -405,8 +405,8 @@ final class UndoTest {
         assertEquals(List.of(new Acl(Acl.ALL, current)), history.tree().acl("/tenant/b"));
     }
 
-    private static ClaimChange tenantWith(Id identity) {
-        return new ClaimChange.Claim(
+    private static TenantChange tenantWith(Id identity) {
+        return new TenantChange.Register(
                 "/tenant", "owner", List.of(identity), false, TenantLimits.NONE, -1);
     }
 

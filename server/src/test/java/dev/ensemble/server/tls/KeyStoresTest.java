@@ -22,22 +22,22 @@ import java.util.Objects;
 
 /// Stores of every type are loaded, and errors name the configuration key and the problem.
 final class KeyStoresTest {
-    @TempDir private Path folder = Path.of("");
-    private TestAuthority authority;
-    private TestAuthority.Issued issued;
+    @TempDir private Path directory = Path.of("");
+    private TestCa ca;
+    private TestCa.Issued issued;
 
     @BeforeEach
     void makeStores() throws Exception {
-        authority = new TestAuthority("authority");
-        issued = authority.issue("CN=server", "dns:localhost");
-        issued.pem(folder.resolve("own.pem"));
-        issued.pair(folder, "tls");
-        issued.store(folder.resolve("own.jks"), "JKS", "secret");
-        issued.store(folder.resolve("own.p12"), "PKCS12", "secret");
-        authority.pem(folder.resolve("trusted.pem"));
-        authority.trustStore(folder.resolve("trusted.jks"), "JKS", "secret");
-        authority.trustStore(folder.resolve("trusted.p12"), "PKCS12", "secret");
-        Files.writeString(folder.resolve("password"), "secret\n");
+        ca = new TestCa("authority");
+        issued = ca.issue("CN=server", "dns:localhost");
+        issued.pem(directory.resolve("own.pem"));
+        issued.pair(directory, "tls");
+        issued.store(directory.resolve("own.jks"), "JKS", "secret");
+        issued.store(directory.resolve("own.p12"), "PKCS12", "secret");
+        ca.pem(directory.resolve("trusted.pem"));
+        ca.trustStore(directory.resolve("trusted.jks"), "JKS", "secret");
+        ca.trustStore(directory.resolve("trusted.p12"), "PKCS12", "secret");
+        Files.writeString(directory.resolve("password"), "secret\n");
     }
 
     private TlsSettings settings(TlsSettings.Store keys, TlsSettings.@Nullable Store trusted) {
@@ -59,10 +59,10 @@ final class KeyStoresTest {
 
     private TlsSettings.Store store(
             String key, String file, String type, @Nullable String password) {
-        return new TlsSettings.Store(key, folder.resolve(file), type, password, null);
+        return new TlsSettings.Store(key, directory.resolve(file), type, password, null);
     }
 
-    private String refusal(TlsSettings settings) {
+    private String rejection(TlsSettings settings) {
         String message = assertThrows(TlsFailure.class, () -> Tls.load(settings)).getMessage();
         assertFalse(Objects.requireNonNull(message).contains("secret"), message);
         return message;
@@ -92,36 +92,36 @@ final class KeyStoresTest {
         var fromFile =
                 new TlsSettings.Store(
                         "ssl.keyStore.",
-                        folder.resolve("own.p12"),
+                        directory.resolve("own.p12"),
                         "PKCS12",
                         "not this one",
-                        folder.resolve("password"));
+                        directory.resolve("password"));
         assertEquals(issued.certificate(), Tls.load(settings(fromFile, null)).certificate());
         var missing =
                 new TlsSettings.Store(
                         "ssl.keyStore.",
-                        folder.resolve("own.p12"),
+                        directory.resolve("own.p12"),
                         "PKCS12",
                         null,
-                        folder.resolve("nowhere"));
+                        directory.resolve("nowhere"));
         assertEquals(
                 "ssl.keyStore.passwordPath="
-                        + folder.resolve("nowhere")
+                        + directory.resolve("nowhere")
                         + " cannot be used: "
-                        + folder.resolve("nowhere")
+                        + directory.resolve("nowhere")
                         + " does not exist",
-                refusal(settings(missing, null)));
+                rejection(settings(missing, null)));
     }
 
     @Test
     void aPrivateKeyMayBeEncrypted() throws Exception {
-        issued.encryptedPem(folder.resolve("own.pem"), "secret");
+        issued.encryptedPem(directory.resolve("own.pem"), "secret");
         assertEquals(
                 issued.certificate(),
                 Tls.load(settings(store("ssl.keyStore.", "own.pem", "PEM", "secret"), null))
                         .certificate());
         assertTrue(
-                refusal(settings(store("ssl.keyStore.", "own.pem", "PEM", "sekret"), null))
+                rejection(settings(store("ssl.keyStore.", "own.pem", "PEM", "sekret"), null))
                         .contains("the password of the private key is wrong"));
     }
 
@@ -130,9 +130,9 @@ final class KeyStoresTest {
     void errorNamesTheWrongPassword(String file, String type) {
         assertEquals(
                 "ssl.keyStore.location="
-                        + folder.resolve(file)
+                        + directory.resolve(file)
                         + " cannot be used: the password in ssl.keyStore.password is wrong",
-                refusal(settings(store("ssl.keyStore.", file, type, "sekret"), null)));
+                rejection(settings(store("ssl.keyStore.", file, type, "sekret"), null)));
     }
 
     @ParameterizedTest
@@ -140,52 +140,52 @@ final class KeyStoresTest {
     void errorNamesTheMissingFile(String type) {
         assertEquals(
                 "ssl.keyStore.location="
-                        + folder.resolve("nowhere")
+                        + directory.resolve("nowhere")
                         + " cannot be used: "
-                        + folder.resolve("nowhere")
+                        + directory.resolve("nowhere")
                         + " does not exist (read as "
                         + type
                         + ")",
-                refusal(settings(store("ssl.keyStore.", "nowhere", type, "secret"), null)));
+                rejection(settings(store("ssl.keyStore.", "nowhere", type, "secret"), null)));
     }
 
     @Test
-    void keyStoreWithoutPrivateKeyIsRefused() throws Exception {
+    void keyStoreWithoutPrivateKeyIsRejected() throws Exception {
         assertTrue(
-                refusal(settings(store("ssl.keyStore.", "trusted.pem", "PEM", null), null))
+                rejection(settings(store("ssl.keyStore.", "trusted.pem", "PEM", null), null))
                         .endsWith("there is no private key in it"));
         assertTrue(
-                refusal(settings(store("ssl.keyStore.", "trusted.p12", "PKCS12", "secret"), null))
+                rejection(settings(store("ssl.keyStore.", "trusted.p12", "PKCS12", "secret"), null))
                         .endsWith("there is no private key in it"));
         Files.writeString(
-                folder.resolve("old.pem"),
-                TestAuthority.block("EC PRIVATE KEY", new byte[] {1})
-                        + TestAuthority.block("CERTIFICATE", issued.certificate().getEncoded()));
+                directory.resolve("old.pem"),
+                TestCa.block("EC PRIVATE KEY", new byte[] {1})
+                        + TestCa.block("CERTIFICATE", issued.certificate().getEncoded()));
         assertTrue(
-                refusal(settings(store("ssl.keyStore.", "old.pem", "PEM", null), null))
+                rejection(settings(store("ssl.keyStore.", "old.pem", "PEM", null), null))
                         .contains("openssl pkcs8 -topk8"));
     }
 
     @Test
     void keyMustMatchItsCertificate() throws Exception {
-        authority.issue("CN=server").pair(folder, "other");
+        ca.issue("CN=server").pair(directory, "other");
         Files.copy(
-                folder.resolve("other.key"),
-                folder.resolve("tls.key"),
+                directory.resolve("other.key"),
+                directory.resolve("tls.key"),
                 StandardCopyOption.REPLACE_EXISTING);
         assertTrue(
-                refusal(settings(store("ssl.keyStore.", "tls.crt", "PEM", null), null))
+                rejection(settings(store("ssl.keyStore.", "tls.crt", "PEM", null), null))
                         .endsWith("its private key does not match its first certificate"));
     }
 
     @Test
-    void anEmptyTrustStoreIsRefused() throws Exception {
-        Files.writeString(folder.resolve("trusted.pem"), "nothing\n");
+    void anEmptyTrustStoreIsRejected() throws Exception {
+        Files.writeString(directory.resolve("trusted.pem"), "nothing\n");
         assertEquals(
                 "ssl.trustStore.location="
-                        + folder.resolve("trusted.pem")
+                        + directory.resolve("trusted.pem")
                         + " cannot be used: there is no certificate in it",
-                refusal(
+                rejection(
                         settings(
                                 store("ssl.keyStore.", "own.pem", "PEM", null),
                                 store("ssl.trustStore.", "trusted.pem", "PEM", null))));
@@ -195,12 +195,12 @@ final class KeyStoresTest {
     void unknownProtocolsAndCiphersAreNamed() {
         TlsSettings from = settings(store("ssl.keyStore.", "own.pem", "PEM", null), null);
         assertTrue(
-                refusal(with(from, List.of("TLSv1.3", "TLSv9"), List.of()))
+                rejection(with(from, List.of("TLSv1.3", "TLSv9"), List.of()))
                         .startsWith(
                                 "ssl.enabledProtocols=TLSv1.3,TLSv9 cannot be used: TLSv9 is"
                                         + " unknown; this Java knows"));
         assertTrue(
-                refusal(with(from, List.of("TLSv1.3"), List.of("TLS_NONE")))
+                rejection(with(from, List.of("TLSv1.3"), List.of("TLS_NONE")))
                         .startsWith("ssl.ciphersuites=TLS_NONE cannot be used"));
     }
 
@@ -242,11 +242,11 @@ final class KeyStoresTest {
         var certificate =
                 name == null
                         ? issued("CN=server,O=tests")
-                        : authority.issue("CN=server,O=tests", name).certificate();
+                        : ca.issue("CN=server,O=tests", name).certificate();
         assertEquals(matches, CertificateNames.of(certificate).hasHost(host));
     }
 
     private X509Certificate issued(String subject) throws Exception {
-        return authority.issue(subject).certificate();
+        return ca.issue(subject).certificate();
     }
 }

@@ -50,7 +50,7 @@ final class BucketBackupTest {
     /// Large enough for an upload in several parts.
     private static final int LARGE_BYTES = 1_000_000;
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     @SuppressWarnings("NullAway.Init") // Set before each test.
     private S3Server store;
@@ -66,9 +66,9 @@ final class BucketBackupTest {
     @BeforeEach
     void start() throws Exception {
         store = new S3Server();
-        credentials = S3Server.credentials(Files.createDirectory(folder.resolve("credentials")));
-        secret = Files.writeString(folder.resolve("secret"), "open, sesame");
-        report = folder.resolve("report");
+        credentials = S3Server.credentials(Files.createDirectory(directory.resolve("credentials")));
+        secret = Files.writeString(directory.resolve("secret"), "open, sesame");
+        report = directory.resolve("report");
         member = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         member.createContext(
                 "/v1/backup",
@@ -140,7 +140,7 @@ final class BucketBackupTest {
                                 "--patience",
                                 "0",
                                 "--scratch",
-                                folder.resolve("scratch").toString(),
+                                directory.resolve("scratch").toString(),
                                 "--report",
                                 report.toString()));
         arguments.addAll(s3());
@@ -152,10 +152,10 @@ final class BucketBackupTest {
         return Files.readString(report);
     }
 
-    private List<String> kept(String inFolder) throws IOException {
+    private List<String> kept(String inDirectory) throws IOException {
         var access = new Bucket.Access(store.endpoint(), "us-east-1", true, credentials);
         try (Bucket bucket = Bucket.of(S3Server.BUCKET, access)) {
-            return bucket.names(inFolder).stream().sorted().toList();
+            return bucket.names(inDirectory).stream().sorted().toList();
         }
     }
 
@@ -172,14 +172,14 @@ final class BucketBackupTest {
 
     private Path configuration(String name) throws IOException {
         return Files.writeString(
-                folder.resolve(name + ".cfg"),
+                directory.resolve(name + ".cfg"),
                 """
                 dataDir=%s
                 clientPort=0
                 ensembleId=again
                 server.1=127.0.0.1:2888:3888
                 """
-                        .formatted(folder.resolve(name)));
+                        .formatted(directory.resolve(name)));
     }
 
     @Test
@@ -188,7 +188,7 @@ final class BucketBackupTest {
         assertEquals(0, backup("s3://vault/daily/first.ensemble"), this::reported);
         assertEquals(1L * backup.length, ((Number) reported("bytes")).longValue());
         assertEquals("0x60000000d", reported("zxid"));
-        try (Stream<Path> left = Files.list(folder.resolve("scratch"))) {
+        try (Stream<Path> left = Files.list(directory.resolve("scratch"))) {
             assertEquals(List.of(), left.toList());
         }
         assertEquals(2, backup("s3://vault/daily/first.ensemble"), this::reported);
@@ -204,7 +204,7 @@ final class BucketBackupTest {
             "restore", "s3://vault/daily/first.ensemble", "--config", config, "--myid", "1"
         };
         run(0, restore);
-        assertTrue(Files.exists(folder.resolve("again/data/identity")));
+        assertTrue(Files.exists(directory.resolve("again/data/identity")));
         run(3, restore);
         run(
                 1,
@@ -214,12 +214,12 @@ final class BucketBackupTest {
                 configuration("never").toString(),
                 "--myid",
                 "1");
-        assertFalse(Files.exists(folder.resolve("never/data/identity")));
+        assertFalse(Files.exists(directory.resolve("never/data/identity")));
     }
 
     @Test
     void restoreOnAllMembersStoresTheDataOnTheFirstVoterOnly() throws Exception {
-        String file = folder.resolve("first.ensemble").toString();
+        String file = directory.resolve("first.ensemble").toString();
         assertEquals(0, backup(file), this::reported);
         for (int myid = 2; myid >= 1; myid--) {
             Path config = configuration("m" + myid);
@@ -229,9 +229,9 @@ final class BucketBackupTest {
                             + "initLimit=10\nsyncLimit=5\nserver.2=127.0.0.1:2889:3889\n");
             run(0, "restore", file, "--config", "" + config, "--myid", "" + myid, "--all-members");
         }
-        assertTrue(MirrorStore.awaitsMembers(folder.resolve("m1/data")));
-        assertFalse(Files.exists(folder.resolve("m2/data")));
-        String used = folder.resolve("m1.cfg").toString();
+        assertTrue(MirrorStore.awaitsMembers(directory.resolve("m1/data")));
+        assertFalse(Files.exists(directory.resolve("m2/data")));
+        String used = directory.resolve("m1.cfg").toString();
         run(3, "restore", file, "--config", used, "--myid", "2", "--all-members");
     }
 
@@ -271,7 +271,7 @@ final class BucketBackupTest {
     }
 
     @Test
-    void oldestBackupsAreDeletedInTheSameFolder() throws Exception {
+    void oldestBackupsAreDeletedInTheSameDirectory() throws Exception {
         assertEquals(0, backup("s3://vault/other/old.ensemble"));
         assertEquals(0, backup("s3://vault/daily/1.ensemble"));
         setMemberBackup("orders", TIME + HOUR_MILLIS);
@@ -290,7 +290,7 @@ final class BucketBackupTest {
 
     @Test
     void oldestLocalBackupsAreDeleted() throws Exception {
-        Path files = folder.resolve("files");
+        Path files = directory.resolve("files");
         for (int i = 1; i <= 3; i++) {
             setMemberBackup("orders", TIME + i * HOUR_MILLIS);
             assertEquals(0, backup(files + "/" + i + ".ensemble", "--keep", "2"), this::reported);
@@ -303,7 +303,7 @@ final class BucketBackupTest {
     }
 
     @Test
-    void malformedAddressesAndMissingCredentialsAreRefused() throws Exception {
+    void malformedAddressesAndMissingCredentialsAreRejected() throws Exception {
         assertEquals(2, backup("s3://vault"));
         assertTrue(reportText().contains("'s3://vault' names no object"), reportText());
         assertEquals(2, backup("s3://vault/a//b"));

@@ -154,10 +154,11 @@ final class CommandFailuresTest {
         Files.writeString(
                 good, "dataDir=" + dir.resolve("d") + "\nclientPort=1\nserver.1=127.0.0.1:2:3\n");
         Path token = Files.writeString(dir.resolve("token"), "x");
-        Path folder = Files.createDirectory(dir.resolve("folder"));
+        Path directory = Files.createDirectory(dir.resolve("folder"));
         Path malformed = Files.write(dir.resolve("malformed"), new byte[] {'a', '=', (byte) 0xe9});
-        for (Path file : List.of(dir.resolve("missing"), folder, malformed)) {
-            if (file.equals(folder) && command.matches("inspect (log|st|id).*|backup-secret.*")) {
+        for (Path file : List.of(dir.resolve("missing"), directory, malformed)) {
+            if (file.equals(directory)
+                    && command.matches("inspect (log|st|id).*|backup-secret.*")) {
                 continue; // These commands take a directory.
             }
             if (file.equals(malformed) && command.contains("--secret-file")) {
@@ -192,7 +193,7 @@ final class CommandFailuresTest {
     }
 
     @Test
-    void backupRefusesHttpsUrlsAndMissingPorts() throws IOException {
+    void backupRejectsHttpsUrlsAndMissingPorts() throws IOException {
         Path secret = Files.writeString(dir.resolve("s"), "x");
         for (String url : List.of("https://127.0.0.1:1", "http://127.0.0.1")) {
             String said =

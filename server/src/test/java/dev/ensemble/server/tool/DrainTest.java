@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.node.ServerNode;
-import dev.ensemble.server.tls.TestAuthority;
+import dev.ensemble.server.tls.TestCa;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,14 +22,14 @@ import java.util.OptionalInt;
 /// `ensemble drain`, also with an admin port that accepts HTTPS only.
 @Timeout(600)
 final class DrainTest {
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     private Path configuration(String name, int port) throws Exception {
-        var authority = new TestAuthority(name);
-        authority.pem(folder.resolve(name + ".pem"));
-        authority.issue("CN=zk-1", "dns:zk-1").pair(folder, name + "-1");
+        var ca = new TestCa(name);
+        ca.pem(directory.resolve(name + ".pem"));
+        ca.issue("CN=zk-1", "dns:zk-1").pair(directory, name + "-1");
         return Files.writeString(
-                folder.resolve(name + ".cfg"),
+                directory.resolve(name + ".cfg"),
                 String.format(
                         """
                         dataDir=%1$s/d
@@ -43,7 +43,7 @@ final class DrainTest {
                         ssl.quorum.keyStore.location=%1$s/%2$s-{myid}.crt
                         ssl.quorum.trustStore.location=%1$s/%2$s.pem
                         """,
-                        folder, name, port));
+                        directory, name, port));
     }
 
     private static int drain(Path configuration) {
@@ -66,11 +66,11 @@ final class DrainTest {
     void callsTheDeclaredAddress() throws Exception {
         Path file =
                 Files.writeString(
-                        folder.resolve("address.cfg"),
+                        directory.resolve("address.cfg"),
                         "dataDir=%1$s/d\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=%2$d\n"
-                                        .formatted(folder, FreePorts.take())
+                                        .formatted(directory, FreePorts.take())
                                 + "admin.serverAddress=127.0.0.2\nadmin.tokenFile="
-                                + folder.resolve("token")
+                                + directory.resolve("token")
                                 + "\n");
         assertEquals(1, drain(file), "nothing runs");
         try (ServerNode node = ServerNode.start(Config.load(file, OptionalInt.empty()))) {
@@ -84,13 +84,13 @@ final class DrainTest {
         int port = FreePorts.take();
         String text =
                 "dataDir=%1$s/d\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=%2$d\n"
-                                .formatted(folder, port)
+                                .formatted(directory, port)
                         + "admin.serverAddress=127.0.0.1\n";
-        Path without = Files.writeString(folder.resolve("without.cfg"), text);
+        Path without = Files.writeString(directory.resolve("without.cfg"), text);
         Path file =
                 Files.writeString(
-                        folder.resolve("zoo.cfg"),
-                        text + "admin.tokenFile=" + folder.resolve("token") + "\n");
+                        directory.resolve("zoo.cfg"),
+                        text + "admin.tokenFile=" + directory.resolve("token") + "\n");
         try (ServerNode node = ServerNode.start(Config.load(file, OptionalInt.empty()))) {
             assertEquals(2, drain(without));
             assertEquals(0, drain(file));

@@ -37,13 +37,13 @@ import java.util.stream.Stream;
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class ImportInPlaceTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Path data = Path.of("");
     private Path file = Path.of("");
 
     @BeforeEach
     void runZooKeeper() throws Exception {
-        data = Files.createDirectory(folder.resolve("zookeeper"));
+        data = Files.createDirectory(directory.resolve("zookeeper"));
         try (var server = EmbeddedZooKeeper.start(data, 2000)) {
             create(server.port(), "/before");
         }
@@ -53,7 +53,7 @@ final class ImportInPlaceTest {
     private void configure(String more) throws IOException {
         file =
                 Files.writeString(
-                        folder.resolve("zoo.cfg"),
+                        directory.resolve("zoo.cfg"),
                         "dataDir=%s\nclientPort=%d\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n%s"
                                 .formatted(data, FreePorts.take(), more));
     }
@@ -95,10 +95,10 @@ final class ImportInPlaceTest {
 
     private void assertBlocked() {
         assertThrows(IOException.class, () -> load(data));
-        assertThrows(IOException.class, () -> load(folder.resolve("empty-log-volume")));
+        assertThrows(IOException.class, () -> load(directory.resolve("empty-log-volume")));
     }
 
-    private String refusal() {
+    private String rejection() {
         return ""
                 + assertThrows(StartFailure.class, () -> ServerNode.start(config()).close())
                         .getMessage();
@@ -117,8 +117,8 @@ final class ImportInPlaceTest {
     @Test
     void theOldFilesStayUsable() throws Exception {
         importAndWrite();
-        Files.move(data.resolve("data"), folder.resolve("discarded"));
-        assertTrue(refusal().contains("loses every write since the migration"));
+        Files.move(data.resolve("data"), directory.resolve("discarded"));
+        assertTrue(rejection().contains("loses every write since the migration"));
         assertEquals(1, CommandRun.of("migrate", file.toString(), "--back").code());
         assertBlocked();
 
@@ -132,7 +132,7 @@ final class ImportInPlaceTest {
     @Test
     void aMemberBlocksZooKeeperAgainAtItsStart() throws Exception {
         importAndWrite();
-        Files.move(data.resolve("version-2"), folder.resolve("discarded"));
+        Files.move(data.resolve("version-2"), directory.resolve("discarded"));
 
         ServerNode.start(config()).close();
 
@@ -141,9 +141,9 @@ final class ImportInPlaceTest {
 
     @Test
     void anImportIntoOtherDirectoriesLetsZooKeeperStartAgain() throws Exception {
-        Path trial = folder.resolve("trial.cfg");
+        Path trial = directory.resolve("trial.cfg");
         Files.writeString(
-                trial, Files.readString(file).replace(data.toString(), folder + "/trial"));
+                trial, Files.readString(file).replace(data.toString(), directory + "/trial"));
 
         run("import", "zookeeper", data, "--config", trial);
         ServerNode.start(Config.load(trial, OptionalInt.empty())).close();
@@ -154,8 +154,8 @@ final class ImportInPlaceTest {
     @Test
     void anImportThatCannotBlockZooKeeperWarns() throws Exception {
         // Permissions do not restrict root, but nobody can create a directory in place of a link.
-        Path logs = Files.createDirectory(folder.resolve("logs"));
-        Files.createSymbolicLink(logs.resolve("version-2"), folder.resolve("unmounted"));
+        Path logs = Files.createDirectory(directory.resolve("logs"));
+        Files.createSymbolicLink(logs.resolve("version-2"), directory.resolve("unmounted"));
         configure("dataLogDir=" + logs);
 
         CommandRun run = CommandRun.of("import", "zookeeper", "" + data, "--config", "" + file);
@@ -170,15 +170,15 @@ final class ImportInPlaceTest {
         var image =
                 new ImageConfig(
                         new Variables(
-                                Map.of("ZOO_DATA_DIR", "" + data, "ZOO_CONF_DIR", "" + folder)),
-                        folder);
+                                Map.of("ZOO_DATA_DIR", "" + data, "ZOO_CONF_DIR", "" + directory)),
+                        directory);
         assertEquals(0, ContainerStart.importIfNeeded(image, config(), true));
         assertBlocked();
-        Files.move(data.resolve("data"), folder.resolve("lost"));
+        Files.move(data.resolve("data"), directory.resolve("lost"));
 
         assertEquals(0, ContainerStart.importIfNeeded(image, config(), true));
 
-        assertTrue(refusal().contains("loses every write since the migration"));
+        assertTrue(rejection().contains("loses every write since the migration"));
     }
 
     /// Earlier releases did not block ZooKeeper.
@@ -190,12 +190,12 @@ final class ImportInPlaceTest {
             create(server.port(), "/diverged");
         }
 
-        String refusal = refusal();
+        String rejection = rejection();
         CommandRun back = CommandRun.of("migrate", file.toString(), "--back");
 
-        assertTrue(refusal.contains("loses ZooKeeper's writes after"), refusal);
-        assertTrue(refusal.contains("loses every write that Ensemble has accepted"), refusal);
-        assertTrue(back.code() == 1 && back.output().contains(refusal), back::output);
+        assertTrue(rejection.contains("loses ZooKeeper's writes after"), rejection);
+        assertTrue(rejection.contains("loses every write that Ensemble has accepted"), rejection);
+        assertTrue(back.code() == 1 && back.output().contains(rejection), back::output);
         assertNotNull(load(data).getNode("/diverged"));
     }
 
@@ -206,7 +206,7 @@ final class ImportInPlaceTest {
         configure(
                 "initLimit=5\nsyncLimit=2\nserver.1=127.0.0.1:%d:%d\nserver.2=127.0.0.1:%d:%d\n"
                         .formatted(ports[0], ports[1], ports[2], ports[3]));
-        assertTrue(refusal().contains("--join"));
+        assertTrue(rejection().contains("--join"));
 
         run("import", "zookeeper", "--join", "--config", file);
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class ImportSlipsTest {
     private static final Path RECORDED = Path.of("src/test/resources/zookeeper");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// Copies the recorded files of a real server, with its logs in a directory of their own.
     private void copy(String version, Path data, Path logs) throws IOException {
@@ -41,13 +41,13 @@ final class ImportSlipsTest {
 
     private Path config(Path data, Path logs, int clientPort) throws IOException {
         return Files.writeString(
-                folder.resolve("zoo.cfg"),
+                directory.resolve("zoo.cfg"),
                 "dataDir=%s\ndataLogDir=%s\nclientPort=%d\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n"
                         .formatted(data, logs, clientPort));
     }
 
     private Path config() throws IOException {
-        return config(folder.resolve("member"), folder.resolve("member"), FreePorts.take());
+        return config(directory.resolve("member"), directory.resolve("member"), FreePorts.take());
     }
 
     private static CommandRun run(Path config, Object... arguments) {
@@ -66,16 +66,16 @@ final class ImportSlipsTest {
 
     @Test
     void rejectsADirectoryWithoutLogs() throws IOException {
-        copy("3.8.4", folder.resolve("data"), folder.resolve("logs"));
+        copy("3.8.4", directory.resolve("data"), directory.resolve("logs"));
 
-        assertFails(run(config(), folder.resolve("data")), "DATADIR:DATALOGDIR");
-        assertFalse(Files.exists(folder.resolve("member")));
+        assertFails(run(config(), directory.resolve("data")), "DATADIR:DATALOGDIR");
+        assertFalse(Files.exists(directory.resolve("member")));
     }
 
     @Test
     void takesTheLogDirectoryFromTheConfiguration() throws IOException {
-        Path data = folder.resolve("data");
-        Path logs = folder.resolve("logs");
+        Path data = directory.resolve("data");
+        Path logs = directory.resolve("logs");
         copy("3.8.4", data, logs);
         Path config = config(data, logs, FreePorts.take());
 
@@ -108,7 +108,7 @@ final class ImportSlipsTest {
     @Test
     @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
     void noticesAZooKeeperThatRunsDuringTheImport() throws Exception {
-        Path data = Files.createDirectory(folder.resolve("data"));
+        Path data = Files.createDirectory(directory.resolve("data"));
         try (var server = EmbeddedZooKeeper.start(data, 2000)) {
             TestClients.connect(server.connectString()).close();
             Path config = config(data, data, Endpoint.parse(server.connectString()).port());

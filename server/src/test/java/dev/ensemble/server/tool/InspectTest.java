@@ -110,9 +110,9 @@ final class InspectTest {
     /// The files of 3.9.5 in the test resources end with this transaction.
     @Test
     void showsHowNewTheDataOfZooKeeperAre() throws IOException {
-        String folder = "src/test/resources/zookeeper/3.9.5/data";
+        String directory = "src/test/resources/zookeeper/3.9.5/data";
         Path report = parent.resolve("report");
-        assertEquals(0, inspect("zookeeper", folder, "--report", report.toString()));
+        assertEquals(0, inspect("zookeeper", directory, "--report", report.toString()));
         assertShows("current epoch 0, accepted epoch 0, last transaction 0x");
         String last = out.toString().strip().replaceAll(".* ", "");
         assertEquals(

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.backup.BucketFolder;
+import dev.ensemble.server.backup.BucketDirectory;
 import dev.ensemble.server.backup.s3.Bucket;
 import dev.ensemble.server.backup.s3.S3Server;
 import dev.ensemble.server.tree.HashKey;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 final class ZooKeeperInBucketTest {
     private static final Path SERVER = Path.of("src/test/resources/zookeeper/3.9.5/data");
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     @SuppressWarnings("NullAway.Init") // Set before each test.
     private S3Server store;
@@ -44,7 +44,7 @@ final class ZooKeeperInBucketTest {
     @BeforeEach
     void copyServer() throws Exception {
         store = new S3Server();
-        credentials = S3Server.credentials(Files.createDirectory(folder.resolve("credentials")));
+        credentials = S3Server.credentials(Files.createDirectory(directory.resolve("credentials")));
         bucket =
                 Bucket.of(
                         S3Server.BUCKET,
@@ -54,7 +54,7 @@ final class ZooKeeperInBucketTest {
                 bucket.upload(each, "old/zk-1/version-2/" + each.getFileName());
             }
         }
-        bucket.upload(Files.writeString(folder.resolve("myid"), "1"), "old/zk-1/myid");
+        bucket.upload(Files.writeString(directory.resolve("myid"), "1"), "old/zk-1/myid");
     }
 
     @AfterEach
@@ -88,9 +88,9 @@ final class ZooKeeperInBucketTest {
 
     private String config() throws IOException {
         return Files.writeString(
-                        folder.resolve("zoo.cfg"),
+                        directory.resolve("zoo.cfg"),
                         "dataDir=%s%nclientPort=1%nserver.1=127.0.0.1:2:3%n"
-                                .formatted(folder.resolve("member")))
+                                .formatted(directory.resolve("member")))
                 .toString();
     }
 
@@ -106,7 +106,7 @@ final class ZooKeeperInBucketTest {
 
     @Test
     void dataAreThoseOnTheDisk() throws IOException {
-        var copy = new BucketFolder(bucket, "old/zk-1/");
+        var copy = new BucketDirectory(bucket, "old/zk-1/");
         store.relay().cutDownloads(3, 10_000);
         assertEquals(
                 tree(ZooKeeperDataDir.open(SERVER, SERVER)).digest(),
@@ -115,17 +115,17 @@ final class ZooKeeperInBucketTest {
     }
 
     @Test
-    void commandsTakeAddressesOfFolders() throws IOException {
-        Path report = folder.resolve("report");
+    void commandsTakeAddressesOfDirectories() throws IOException {
+        Path report = directory.resolve("report");
         run(0, "inspect", "zookeeper", "s3://vault/old/zk-1/", "--report", report.toString());
         assertSays("\"currentEpoch\": 0", Files.readString(report));
         assertSays("sessions continue", importFrom(0, "s3://vault/old/zk-1"));
-        assertTrue(Files.exists(folder.resolve("member/data/identity")));
+        assertTrue(Files.exists(directory.resolve("member/data/identity")));
     }
 
     /// Without its log a server lacks what was written after the last snapshot.
     @Test
-    void snapshotsAndLogsMayBeInTwoFolders() throws IOException {
+    void snapshotsAndLogsMayBeInTwoDirectories() throws IOException {
         for (String each : bucket.names("old/zk-1/version-2/")) {
             if (each.startsWith("log.")) {
                 Path file = SERVER.resolve("version-2").resolve(each);
@@ -152,7 +152,7 @@ final class ZooKeeperInBucketTest {
         assertSays("names no directory", importFrom(2, "s3://vault//zk-1"));
         Files.writeString(credentials.resolve(Bucket.SECRET_KEY), "wrong");
         assertSays("SignatureDoesNotMatch", importFrom(1, "s3://vault/old/zk-1"));
-        assertFalse(Files.exists(folder.resolve("member/data/identity")));
+        assertFalse(Files.exists(directory.resolve("member/data/identity")));
     }
 
     @Test
@@ -160,7 +160,7 @@ final class ZooKeeperInBucketTest {
         String log = "old/zk-1/version-2/log.d2";
         byte[] bytes = Files.readAllBytes(SERVER.resolve("version-2/log.d2"));
         bytes[100] ^= 1;
-        bucket.upload(Files.write(folder.resolve("log"), bytes), log);
+        bucket.upload(Files.write(directory.resolve("log"), bytes), log);
         assertSays(
                 "s3://vault/" + log + ": corrupt at offset", importFrom(1, "s3://vault/old/zk-1"));
         bucket.delete("old/zk-1/version-2/snapshot.d1");

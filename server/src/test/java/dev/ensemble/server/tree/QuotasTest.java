@@ -195,7 +195,7 @@ final class QuotasTest {
     void multi() {
         limit("/q", "count=-1,bytes=-1=;countHardLimit=2");
         var two = new Request.Multi(List.of(create("/q/a", null), create("/q/b", null)));
-        assertEquals(new Txn.RefusedMulti(List.of(Code.OK, Code.QUOTA_EXCEEDED)), prepare(two));
+        assertEquals(new Txn.RejectedMulti(List.of(Code.OK, Code.QUOTA_EXCEEDED)), prepare(two));
         done(
                 new Request.Multi(
                         List.of(create("/q/a", null), new Request.SetData("/q/a", null, -1))));
@@ -269,7 +269,7 @@ final class QuotasTest {
 
     private boolean isDone(Request.Write request) {
         Txn txn = prepare(request);
-        if (txn instanceof Txn.Refused(Code code)) {
+        if (txn instanceof Txn.Rejected(Code code)) {
             assertEquals(Code.QUOTA_EXCEEDED, code);
             return false;
         }
@@ -278,7 +278,7 @@ final class QuotasTest {
     }
 
     private Code code(Request.Write request) {
-        return ((Txn.Refused) prepare(request)).code();
+        return ((Txn.Rejected) prepare(request)).code();
     }
 
     private Txn prepare(Request.Write request) {
@@ -288,7 +288,7 @@ final class QuotasTest {
     }
 
     private TxnResult apply(Txn txn) {
-        if (txn instanceof Txn.Refused || txn instanceof Txn.RefusedMulti) {
+        if (txn instanceof Txn.Rejected || txn instanceof Txn.RejectedMulti) {
             throw new AssertionError(txn);
         }
         AppliedTxn applied =

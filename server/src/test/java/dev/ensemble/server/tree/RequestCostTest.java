@@ -10,8 +10,8 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
 import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.tree.request.ClaimChange;
 import dev.ensemble.server.tree.request.Reads;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.tree.tenant.TenantLimits;
 
@@ -80,21 +80,22 @@ final class RequestCostTest {
     @Test
     void aTenantSharesAZnodeWithAtMostAHundredOthers() {
         shared.change(
-                new ClaimChange.Claim("/app", "app", List.of(APP), false, TenantLimits.NONE, -1));
+                new TenantChange.Register(
+                        "/app", "app", List.of(APP), false, TenantLimits.NONE, -1));
         assertInstanceOf(Txn.Create.class, create("/app/a", 0, aclOfOthers(100)));
-        assertEquals(new Txn.Refused(Code.INVALID_ACL), create("/app/b", 0, aclOfOthers(101)));
+        assertEquals(new Txn.Rejected(Code.INVALID_ACL), create("/app/b", 0, aclOfOthers(101)));
     }
 
     /// Each write below a quota parses these znodes.
     @Test
     void quotaZnodesHoldOnlyShortTexts() {
-        var refused = new Txn.Refused(Code.BAD_ARGUMENTS);
+        var rejected = new Txn.Rejected(Code.BAD_ARGUMENTS);
         assertInstanceOf(Txn.Create.class, create("/zookeeper/quota/a", 2000, Acl.OPEN));
         for (String path : List.of(QuotaZnodes.limitsPath("/a"), QuotaZnodes.usagePath("/a"))) {
-            assertEquals(refused, create(path, 1025, Acl.OPEN));
+            assertEquals(rejected, create(path, 1025, Acl.OPEN));
             assertInstanceOf(Txn.Create.class, create(path, 1024, Acl.OPEN));
             var set = new Request.SetData(path, new byte[1025], -1);
-            assertEquals(refused, shared.write(client, set).txn());
+            assertEquals(rejected, shared.write(client, set).txn());
         }
     }
 

@@ -13,9 +13,9 @@ import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
-import dev.ensemble.server.tree.request.ClaimChange;
-import dev.ensemble.server.tree.request.ClaimChange.Decision;
 import dev.ensemble.server.tree.request.Reads;
+import dev.ensemble.server.tree.request.TenantChange;
+import dev.ensemble.server.tree.request.TenantChange.Decision;
 import dev.ensemble.server.tree.request.TxnPreparer;
 
 import java.util.ArrayList;
@@ -74,11 +74,11 @@ final class SharedTree {
     }
 
     /// Applies a change by the operator, which must not be rejected.
-    void change(ClaimChange change) {
+    void change(TenantChange change) {
         switch (change.decide(tree)) {
             case Decision.Propose(Txn txn) -> apply(0, txn);
             case Decision.Nothing() -> {}
-            case Decision.Refuse(String reason) -> throw new AssertionError(reason);
+            case Decision.Reject(String reason) -> throw new AssertionError(reason);
         }
     }
 
@@ -86,9 +86,9 @@ final class SharedTree {
     void correctAcls(String path, String owner) {
         var outdated = new ArrayList<String>();
         TenantZnodes.outdatedAcls(tree, path).forEachRemaining(outdated::add);
-        change(new ClaimChange.CorrectAcls(path, owner, outdated));
+        change(new TenantChange.CorrectAcls(path, owner, outdated));
         List<Id> retired = Objects.requireNonNull(tree.tenants().at(path)).retired();
-        change(new ClaimChange.ForgetRetired(path, owner, retired));
+        change(new TenantChange.ForgetRetired(path, owner, retired));
     }
 
     /// Deletes the containers and TTL znodes that are due.

@@ -11,7 +11,7 @@ import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
 import dev.ensemble.server.model.WatchEvent;
 import dev.ensemble.server.tree.SharedTree.Client;
-import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.request.TxnPreparerTest;
 import dev.ensemble.server.tree.tenant.Tenant;
 import dev.ensemble.server.tree.tenant.TenantLimits;
@@ -90,7 +90,7 @@ final class TenantIsolationTest {
         random = new Random(seed * 0x9e37_79b9_7f4a_7c15L);
         boolean tenantsOnly = seed % 4 == 3;
         shared = new SharedTree(random.nextBoolean(), tenantsOnly);
-        shared.change(claim("/ns/other", "ns/other", List.of(NEIGHBOUR), TenantLimits.NONE));
+        shared.change(registration("/ns/other", "ns/other", List.of(NEIGHBOUR), TenantLimits.NONE));
         // The parent is open, as if a client had created it.
         shared.write(superuser(), new Request.SetAcl("/ns", Acl.OPEN, -1));
         List<Client> others = List.of(shared.connect(NEIGHBOUR), shared.connect(WRONG_PASSWORD));
@@ -126,15 +126,15 @@ final class TenantIsolationTest {
     /// Others can occupy the path, which the leader reports. The superuser then clears it, but
     /// leaves the quota znodes that the leader has to replace itself.
     private void createTenant() {
-        ClaimChange claim = claim(PATH, OWNER, List.of(pick(OWN)), LIMITS);
-        if (claim.decide(shared.tree) instanceof ClaimChange.Decision.Refuse) {
+        TenantChange registration = registration(PATH, OWNER, List.of(pick(OWN)), LIMITS);
+        if (registration.decide(shared.tree) instanceof TenantChange.Decision.Reject) {
             for (String each : List.of(PATH, QUOTA)) {
                 Subtree.paths(shared.tree, each)
                         .filter(path -> !QUOTA_PATHS.contains(path))
                         .forEach(path -> shared.write(superuser(), new Request.Delete(path, -1)));
             }
         }
-        shared.change(claim);
+        shared.change(registration);
     }
 
     private void foreignStep(Client other, boolean tenantsOnly) {
@@ -150,7 +150,7 @@ final class TenantIsolationTest {
     private void changeIdentities() {
         List<String> readable = readablePaths(tenant().identities().getFirst());
         List<Id> next = Stream.of(pick(OWN), pick(OWN)).distinct().toList();
-        shared.change(claim(PATH, OWNER, next, LIMITS));
+        shared.change(registration(PATH, OWNER, next, LIMITS));
         shared.correctAcls(PATH, OWNER);
         for (Id id : OWN) {
             assertEquals(next.contains(id) ? readable : List.of(), readablePaths(id), id::toString);
@@ -160,7 +160,7 @@ final class TenantIsolationTest {
     private void revokeAndRestore(Client own) {
         List<Id> identities = tenant().identities();
         List<String> readable = readablePaths(identities.getFirst());
-        shared.change(new ClaimChange.Revoke(PATH, OWNER));
+        shared.change(new TenantChange.Revoke(PATH, OWNER));
         own.identities = List.of(identities.getFirst(), SPARE);
         assertReadsNothing(own);
         String before = describe(PATH);
@@ -169,7 +169,7 @@ final class TenantIsolationTest {
         }
         assertEquals(before, describe(PATH));
         shared.correctAcls(PATH, OWNER);
-        shared.change(claim(PATH, OWNER, identities, LIMITS));
+        shared.change(registration(PATH, OWNER, identities, LIMITS));
         shared.correctAcls(PATH, OWNER);
         assertEquals(readable, readablePaths(identities.getFirst()));
     }
@@ -314,8 +314,9 @@ final class TenantIsolationTest {
         return shared.connect(TxnPreparerTest.SUPER);
     }
 
-    private static ClaimChange claim(String path, String owner, List<Id> ids, TenantLimits limits) {
-        return new ClaimChange.Claim(path, owner, ids, false, limits, -1);
+    private static TenantChange registration(
+            String path, String owner, List<Id> ids, TenantLimits limits) {
+        return new TenantChange.Register(path, owner, ids, false, limits, -1);
     }
 
     private <T> T pick(List<T> choices) {

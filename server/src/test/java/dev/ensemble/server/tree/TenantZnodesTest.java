@@ -15,8 +15,8 @@ import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
-import dev.ensemble.server.tree.request.ClaimChange;
-import dev.ensemble.server.tree.request.ClaimChange.Decision;
+import dev.ensemble.server.tree.request.TenantChange;
+import dev.ensemble.server.tree.request.TenantChange.Decision;
 import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.tree.request.TxnPreparerTest;
 import dev.ensemble.server.tree.tenant.Tenant;
@@ -53,17 +53,18 @@ final class TenantZnodesTest {
     }
 
     @Test
-    void aClaimIsMadeOnceAndBelongsToItsOwner() {
-        done(claim(PATH, OWNER, "solr:1"));
-        assertEquals(new Decision.Nothing(), claim(PATH, OWNER, "solr:1").decide(tree));
-        assertEquals(PATH + " belongs to " + OWNER, refusal(claim(PATH, "shop/solr", "x:1")));
+    void tenantIsRegisteredOnceAndBelongsToItsOwner() {
+        done(registration(PATH, OWNER, "solr:1"));
+        assertEquals(new Decision.Nothing(), registration(PATH, OWNER, "solr:1").decide(tree));
+        assertEquals(
+                PATH + " belongs to " + OWNER, rejection(registration(PATH, "shop/solr", "x:1")));
         assertEquals(
                 "/search/solr/a is below /search/solr, which belongs to " + OWNER,
-                refusal(claim(PATH + "/a", "shop/a", "x:1")));
+                rejection(registration(PATH + "/a", "shop/a", "x:1")));
         assertEquals(
                 "/search exists and was not created for shop/all",
-                refusal(claim("/search", "shop/all", "x:1")));
-        done(claim("/search/other", "search/other", "x:1"));
+                rejection(registration("/search", "shop/all", "x:1")));
+        done(registration("/search/other", "search/other", "x:1"));
     }
 
     @Test
@@ -71,18 +72,18 @@ final class TenantZnodesTest {
         done(create("/solr", Acl.OPEN));
         assertEquals(
                 "/solr exists and was not created for " + OWNER,
-                refusal(claim("/solr", OWNER, "solr:1")));
+                rejection(registration("/solr", OWNER, "solr:1")));
         done(new Request.Create(CreateOp.CREATE, "/temporary", null, Acl.OPEN, 1, 0));
         assertEquals(
                 "/temporary is ephemeral, so it cannot have children",
-                refusal(claim("/temporary/solr", OWNER, "solr:1")));
+                rejection(registration("/temporary/solr", OWNER, "solr:1")));
     }
 
     /// Only the superuser may delete a tenant's znode, though anyone may delete children of the
     /// root.
     @Test
-    void anEmptyClaimedZnodeCannotBeDeleted() {
-        done(claim("/solr", OWNER, "solr:1"));
+    void emptyTenantRootCannotBeDeleted() {
+        done(registration("/solr", OWNER, "solr:1"));
         assertEquals(Code.NO_AUTH, code(new Request.Delete("/solr", -1)));
         assertEquals(Code.NO_AUTH, code(new Request.Delete("/solr", -1), SOLR));
         assertEquals(Code.NO_AUTH, code(new Request.SetAcl("/solr", Acl.OPEN, -1), SOLR));
@@ -91,7 +92,7 @@ final class TenantZnodesTest {
 
     @Test
     void onlyTheApplicationCanUseWhatItCreatesForEveryone() {
-        done(claim(PATH, OWNER, "solr:1"));
+        done(registration(PATH, OWNER, "solr:1"));
         assertEquals(Code.NO_AUTH, code(create(PATH + "/a", Acl.OPEN), OTHER));
         done(create(PATH + "/a", Acl.OPEN), SOLR);
         assertEquals(List.of(new Acl(Acl.ALL, SOLR)), tree.acl(PATH + "/a"));
@@ -111,9 +112,9 @@ final class TenantZnodesTest {
     /// Example: half of the pods still use the previous password.
     @Test
     void twoPasswordsHaveTheSameAccess() {
-        done(claim(PATH, OWNER, "solr:1"));
+        done(registration(PATH, OWNER, "solr:1"));
         done(create(PATH + "/before", Acl.OPEN), SOLR);
-        done(claim(PATH, "solr:2", true, -1, -1));
+        done(registration(PATH, "solr:2", true, -1, -1));
         assertEquals(List.of(SOLR_NEXT, SOLR), tenant().identities());
         correctAcls();
         done(create(PATH + "/by-old", List.of(new Acl(Acl.ALL, new Id("auth", "")))), SOLR);
@@ -122,7 +123,7 @@ final class TenantZnodesTest {
         assertEquals(bothWith(Acl.ALL), acl(PATH + "/by-old").stream().sorted(BY_ID).toList());
         assertEquals(bothWith(Acl.READ), acl(PATH + "/by-new").stream().sorted(BY_ID).toList());
 
-        done(claim(PATH, OWNER, "solr:2"));
+        done(registration(PATH, OWNER, "solr:2"));
         correctAcls();
         for (String each : List.of("/before", "/by-old", "/by-new")) {
             assertEquals(List.of(SOLR_NEXT), acl(PATH + each).stream().map(Acl::id).toList(), each);
@@ -140,7 +141,7 @@ final class TenantZnodesTest {
     private void correctAcls() {
         var outdated = new ArrayList<String>();
         TenantZnodes.outdatedAcls(tree, PATH).forEachRemaining(outdated::add);
-        done(new ClaimChange.CorrectAcls(PATH, OWNER, outdated));
+        done(new TenantChange.CorrectAcls(PATH, OWNER, outdated));
         assertFalse(TenantZnodes.outdatedAcls(tree, PATH).hasNext());
     }
 
@@ -148,7 +149,7 @@ final class TenantZnodesTest {
     /// others.
     @Test
     void theQuotaIsHard() {
-        done(claim(PATH, "solr:1", false, 3, 10));
+        done(registration(PATH, "solr:1", false, 3, 10));
         done(create(PATH + "/a", Acl.OPEN), SOLR);
         assertEquals(
                 Code.QUOTA_EXCEEDED,
@@ -167,7 +168,7 @@ final class TenantZnodesTest {
             assertEquals(Code.NO_AUTH, code(write, SOLR), write::toString);
         }
 
-        done(claim(PATH, "solr:1", false, 4, -1));
+        done(registration(PATH, "solr:1", false, 4, -1));
         done(create(PATH + "/a/c", Acl.OPEN), SOLR);
         done(new Request.SetData(PATH + "/a", new byte[11], -1), SOLR);
     }
@@ -183,9 +184,9 @@ final class TenantZnodesTest {
         done(create(quota + "/part", Acl.OPEN));
         assertEquals(
                 "there are quotas below /solr: delete " + quota + " first",
-                refusal(claim("/solr", OWNER, "solr:1")));
+                rejection(registration("/solr", OWNER, "solr:1")));
         done(new Request.Delete(quota + "/part", -1));
-        done(claim("/solr", "solr:1", false, 2, -1));
+        done(registration("/solr", "solr:1", false, 2, -1));
         done(create("/solr/a", Acl.OPEN), SOLR);
         assertEquals(Code.QUOTA_EXCEEDED, code(create("/solr/b", Acl.OPEN), SOLR));
         assertEquals(Acl.READ_ONLY, tree.acl(quota + "/zookeeper_limits"));
@@ -195,7 +196,7 @@ final class TenantZnodesTest {
     @ParameterizedTest
     @CsvSource({"-1", "3"})
     void longPathsAndAclsCountAsData(long znodes) {
-        done(claim(PATH, "solr:1", false, znodes, 1000));
+        done(registration(PATH, "solr:1", false, znodes, 1000));
         done(create(PATH + "/" + "n".repeat(1000), Acl.OPEN), SOLR);
         assertEquals(
                 Code.QUOTA_EXCEEDED, code(create(PATH + "/" + "n".repeat(9000), Acl.OPEN), SOLR));
@@ -207,9 +208,9 @@ final class TenantZnodesTest {
 
     @Test
     void aTenantAboveALoweredLimitMayShrink() {
-        done(claim(PATH, OWNER, "solr:1"));
+        done(registration(PATH, OWNER, "solr:1"));
         done(new Request.SetData(PATH, new byte[100], -1), SOLR);
-        done(claim(PATH, "solr:1", false, -1, 10));
+        done(registration(PATH, "solr:1", false, -1, 10));
         done(new Request.SetData(PATH, new byte[50], -1), SOLR);
         assertEquals(Code.QUOTA_EXCEEDED, code(new Request.SetData(PATH, new byte[51], -1), SOLR));
     }
@@ -224,7 +225,7 @@ final class TenantZnodesTest {
         done(create(PATH + "/new", Acl.OPEN), SOLR);
         assertEquals(List.of(new Acl(Acl.ALL, SOLR)), acl(PATH + "/new"), "without any quota");
 
-        done(claim(PATH, "solr:1", false, 3, -1));
+        done(registration(PATH, "solr:1", false, 3, -1));
         correctAcls();
         assertEquals(record, acl(PATH));
         assertEquals(Code.NO_AUTH, code(new Request.SetData(PATH + "/open", null, -1), OTHER));
@@ -234,67 +235,71 @@ final class TenantZnodesTest {
     @Test
     void namesWithoutAPasswordWaitForTheFeatureLevel() {
         var sasl = List.of(new Id("sasl", "solr"));
-        var claim = new ClaimChange.Claim(PATH, OWNER, sasl, false, TenantLimits.NONE, -1);
-        assertTrue(refusal(claim).contains(" need feature level 4"), refusal(claim));
+        var registration =
+                new TenantChange.Register(PATH, OWNER, sasl, false, TenantLimits.NONE, -1);
+        assertTrue(
+                rejection(registration).contains(" need feature level 4"), rejection(registration));
         var _ = apply(new Txn.Configure(tree.ensemble().withFeatureLevel(4)));
-        done(claim);
+        done(registration);
         assertEquals(tenant(), tree.tenants().of(List.of(OTHER, sasl.getFirst())));
         assertNull(tree.tenants().of(List.of(OTHER)));
     }
 
     @Test
     void theNumberOfTenantsIsLimitedByThePrefixOfTheOwner() {
-        done(claim(PATH, OWNER, "solr:1"));
+        done(registration(PATH, OWNER, "solr:1"));
         var ids = List.of(OTHER);
         assertEquals(
                 "search/* has reached its limit of 1 tenants, including retained ones",
-                refusal(new ClaimChange.Claim("/b", "search/b", ids, false, TenantLimits.NONE, 1)));
-        done(new ClaimChange.Claim("/b", "search2/b", ids, false, TenantLimits.NONE, 1));
-        done(new ClaimChange.Claim(PATH, OWNER, ids, false, TenantLimits.NONE, 1));
+                rejection(
+                        new TenantChange.Register(
+                                "/b", "search/b", ids, false, TenantLimits.NONE, 1)));
+        done(new TenantChange.Register("/b", "search2/b", ids, false, TenantLimits.NONE, 1));
+        done(new TenantChange.Register(PATH, OWNER, ids, false, TenantLimits.NONE, 1));
     }
 
     @Test
-    void deletionTakesEverythingOfOneClaimInSteps() {
+    void deletionTakesEverythingOfOneTenantInSteps() {
         Tree before = tree;
-        done(claim(PATH, OWNER, "solr:1"));
-        done(claim("/search/other", "search/other", "x:1"));
+        done(registration(PATH, OWNER, "solr:1"));
+        done(registration("/search/other", "search/other", "x:1"));
         for (String each : List.of("/a", "/a/b", "/a/b/c", "/d")) {
             done(create(PATH + each, Acl.OPEN), SOLR);
         }
         assertEquals(
                 PATH + " does not belong to search/other",
-                refusal(new ClaimChange.EndAccess(PATH, "search/other")));
+                rejection(new TenantChange.EndAccess(PATH, "search/other")));
         assertEquals(
                 PATH + " does not belong to search/other",
-                refusal(new ClaimChange.Delete(PATH, "search/other", List.of(PATH))));
-        done(new ClaimChange.EndAccess(PATH, OWNER));
+                rejection(new TenantChange.Delete(PATH, "search/other", List.of(PATH))));
+        done(new TenantChange.EndAccess(PATH, OWNER));
         assertEquals(Code.NO_AUTH, code(create(PATH + "/late", Acl.OPEN), SOLR));
 
         var paths = new ArrayList<String>();
-        ClaimChange.Delete.subtree(tree, PATH).forEachRemaining(paths::add);
+        TenantChange.Delete.subtree(tree, PATH).forEachRemaining(paths::add);
         assertEquals(6 - 1, paths.size());
         assertEquals(PATH, paths.getLast());
         assertEquals(Code.NO_AUTH, code(create(PATH + "/d/late", Acl.OPEN), SOLR));
         // One more znode appears after the list was made.
         done(create(PATH + "/d/late", Acl.OPEN), TxnPreparerTest.SUPER);
         for (String each : paths) {
-            Decision decision = new ClaimChange.Delete(PATH, OWNER, List.of(each)).decide(tree);
+            Decision decision = new TenantChange.Delete(PATH, OWNER, List.of(each)).decide(tree);
             if (decision instanceof Decision.Propose(Txn txn)) {
                 var _ = apply(txn);
             }
         }
         assertEquals(List.of("d"), tree.children(PATH));
         paths.clear();
-        ClaimChange.Delete.subtree(tree, PATH).forEachRemaining(paths::add);
+        TenantChange.Delete.subtree(tree, PATH).forEachRemaining(paths::add);
         paths.add("/search/other");
-        done(new ClaimChange.Delete(PATH, OWNER, paths));
+        done(new TenantChange.Delete(PATH, OWNER, paths));
         assertEquals(List.of("other"), tree.children("/search"));
         assertEquals(List.of("other"), tree.children("/zookeeper/quota/search"));
         assertEquals(
                 new Decision.Nothing(),
-                new ClaimChange.Delete(PATH, OWNER, List.of(PATH)).decide(tree));
+                new TenantChange.Delete(PATH, OWNER, List.of(PATH)).decide(tree));
 
-        done(new ClaimChange.Delete("/search/other", "search/other", List.of("/search/other")));
+        done(new TenantChange.Delete("/search/other", "search/other", List.of("/search/other")));
         assertNull(tree.stat("/search"), "the parent was made for the claims");
         assertEquals(before.znodeCount(), tree.znodeCount());
         assertEquals(0, tree.quotaCount());
@@ -303,8 +308,8 @@ final class TenantZnodesTest {
     @Test
     void aParentOfOthersStays() {
         done(create("/apps", Acl.OPEN));
-        done(claim("/apps/solr", OWNER, "solr:1"));
-        done(new ClaimChange.Delete("/apps/solr", OWNER, List.of("/apps/solr")));
+        done(registration("/apps/solr", OWNER, "solr:1"));
+        done(new TenantChange.Delete("/apps/solr", OWNER, List.of("/apps/solr")));
         assertEquals(List.of(), tree.children("/apps"));
         assertEquals(List.of(), tree.children("/zookeeper/quota"));
     }
@@ -312,9 +317,9 @@ final class TenantZnodesTest {
     @ParameterizedTest
     @CsvSource({"1, 1", "3, 4", "12, 10"})
     void oldPasswordsEndWhenThereAreTooMany(int rotations, int valid) {
-        done(claim(PATH, OWNER, "solr:0"));
+        done(registration(PATH, OWNER, "solr:0"));
         for (int i = 1; i < rotations + (rotations == 1 ? 0 : 1); i++) {
-            done(claim(PATH, "solr:" + i, true, -1, -1));
+            done(registration(PATH, "solr:" + i, true, -1, -1));
         }
         assertEquals(valid, tenant().passwords().size());
     }
@@ -327,23 +332,23 @@ final class TenantZnodesTest {
         return Objects.requireNonNull(tree.tenants().at(PATH));
     }
 
-    private static ClaimChange.Claim claim(String path, String owner, String digest) {
-        return new ClaimChange.Claim(
+    private static TenantChange.Register registration(String path, String owner, String digest) {
+        return new TenantChange.Register(
                 path, owner, List.of(new Id("digest", digest)), false, TenantLimits.NONE, -1);
     }
 
-    private static ClaimChange.Claim claim(
+    private static TenantChange.Register registration(
             String path, String digest, boolean keepsOthers, long znodes, long bytes) {
         var limits = new TenantLimits(znodes, bytes, -1, -1, -1, -1);
-        return new ClaimChange.Claim(
+        return new TenantChange.Register(
                 path, OWNER, List.of(new Id("digest", digest)), keepsOthers, limits, -1);
     }
 
-    private String refusal(ClaimChange change) {
-        return assertInstanceOf(Decision.Refuse.class, change.decide(tree)).reason();
+    private String rejection(TenantChange change) {
+        return assertInstanceOf(Decision.Reject.class, change.decide(tree)).reason();
     }
 
-    private void done(ClaimChange change) {
+    private void done(TenantChange change) {
         var _ = apply(assertInstanceOf(Decision.Propose.class, change.decide(tree)).txn());
     }
 
@@ -352,7 +357,7 @@ final class TenantZnodesTest {
     }
 
     private Code code(Request.Write request, Id... identities) {
-        return assertInstanceOf(Txn.Refused.class, prepare(request, identities)).code();
+        return assertInstanceOf(Txn.Rejected.class, prepare(request, identities)).code();
     }
 
     private Txn prepare(Request.Write request, Id... identities) {
@@ -362,7 +367,7 @@ final class TenantZnodesTest {
     }
 
     private TxnResult apply(Txn txn) {
-        if (txn instanceof Txn.Refused || txn instanceof Txn.RefusedMulti) {
+        if (txn instanceof Txn.Rejected || txn instanceof Txn.RejectedMulti) {
             throw new AssertionError(txn);
         }
         AppliedTxn applied =

@@ -152,11 +152,11 @@ final class TreeTest {
     }
 
     @Test
-    void refusalsChangeNothingButTheZxid() {
+    void rejectionsChangeNothingButTheZxid() {
         long before = tree.digest();
-        assertEquals(new TxnResult.Failed(Code.NO_NODE), apply(8, new Txn.Refused(Code.NO_NODE)));
+        assertEquals(new TxnResult.Failed(Code.NO_NODE), apply(8, new Txn.Rejected(Code.NO_NODE)));
         var codes = List.of(Code.OK, Code.BAD_VERSION, Code.RUNTIME_INCONSISTENCY);
-        assertEquals(new TxnResult.FailedMulti(codes), apply(9, new Txn.RefusedMulti(codes)));
+        assertEquals(new TxnResult.FailedMulti(codes), apply(9, new Txn.RejectedMulti(codes)));
         assertEquals(before, tree.digest());
         assertEquals(9, tree.zxid());
         assertEquals(List.of(), events);

@@ -41,7 +41,7 @@ final class DamagedLogsTest {
                                 intact.identity(),
                                 currentEpoch,
                                 currentEpoch,
-                                intact.stateZxid(),
+                                intact.checkpointZxid(),
                                 intact.ensemble(),
                                 intact.log(),
                                 intact.committedZxid(),

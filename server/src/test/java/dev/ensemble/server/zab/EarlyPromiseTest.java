@@ -80,7 +80,7 @@ final class EarlyPromiseTest {
         peer.linkUp(3, MemberIdentity.State.MEMBER);
         assertEquals(
                 List.of(new DiskOp.StoreEpochs(3, 3)),
-                PeerTest.disk(peer.receive(2, 2, new Message.HandOver(3, END))));
+                PeerTest.disk(peer.receive(2, 2, new Message.TransferLeadership(3, END))));
         assertEquals(
                 List.of(new DiskOp.StoreEpochs(5, 3)),
                 PeerTest.disk(peer.receive(3, 5, new Message.LeaderInfo("e", 0))));
@@ -195,7 +195,7 @@ final class EarlyPromiseTest {
     @CsvSource({"3, 0, true", "2, 0, false", "2, 1, false", "3, 1, false"})
     void promiseReplacesTheAckOnlyWithEpochAndEqualLog(long current, int fewer, boolean leads) {
         TestPeer peer = following(3);
-        peer.receive(2, 2, new Message.HandOver(3, END));
+        peer.receive(2, 2, new Message.TransferLeadership(3, END));
         peer.receive(2, 0, new Message.FollowerInfo(2, 1));
         peer.receive(2, 3, new Message.AckEpoch(true, current, END - fewer, List.of(END - fewer)));
         peer.persist();
@@ -211,7 +211,7 @@ final class EarlyPromiseTest {
         TestPeer peer = following(1);
         peer.linkUp(3, MemberIdentity.State.MEMBER);
         peer.receive(2, 2, new Message.Proposal(Zxid.of(2, 1), PeerTest.payload()));
-        peer.receive(2, 2, new Message.HandOver(3, Zxid.of(2, 1 + more)));
+        peer.receive(2, 2, new Message.TransferLeadership(3, Zxid.of(2, 1 + more)));
         assertEquals(2, peer.peer.acceptedEpoch(), "the log is not on disk yet");
         peer.persist();
         assertTrue(contains(sent(peer.persist()), Message.AckEpoch.class));

@@ -30,7 +30,7 @@ final class FlowControlTest {
     private static final Payload PAYLOAD =
             new Payload(
                     new TxnHeader(0, 0, 0, 0, 0),
-                    new Txn.Refused(Code.NO_NODE),
+                    new Txn.Rejected(Code.NO_NODE),
                     new byte[ENTRY_BYTES]);
 
     private static List<RecentLog.Entry> entries(int count) {

@@ -84,7 +84,7 @@ final class HealthTest {
         var payload =
                 new Payload(
                         new TxnHeader(0, 0, 0, 0, 0),
-                        new Txn.Refused(Code.NO_NODE),
+                        new Txn.Rejected(Code.NO_NODE),
                         new byte[bytes]);
         bench.peer.propose(payload, effects::add);
         bench.lastDiskOpId++;
@@ -106,7 +106,7 @@ final class HealthTest {
     }
 
     @Test
-    void leaderWithAHungDiskHandsOver() {
+    void leaderWithAHungDiskTransfers() {
         ack(propose(40 << 20), 2, 3);
         assertEquals(
                 Zxid.of(EPOCH, 1),
@@ -116,7 +116,10 @@ final class HealthTest {
         assertEquals(Peer.RoleName.LEADER, bench.peer.role());
 
         run(400);
-        assertTrue(sent().contains(new Message.HandOver(3, bench.peer.history().lastZxid())));
+        assertTrue(
+                sent().contains(
+                                new Message.TransferLeadership(
+                                        3, bench.peer.history().lastZxid())));
         assertEquals(Zxid.of(EPOCH, 2), bench.peer.history().committedZxid());
         assertEquals(
                 "this member's disk has completed no write for 2.6 s",
@@ -124,7 +127,7 @@ final class HealthTest {
     }
 
     @Test
-    void leaderThatCannotHandOverStepsDownAndIsNoCandidate() {
+    void leaderThatCannotTransferStepsDownAndIsNoCandidate() {
         // Member 3 is not in sync: it could only get the log from this disk.
         bench.receive(3, 0, new Message.FollowerInfo(EPOCH, 0));
         ack(propose(1), 2);
@@ -256,7 +259,7 @@ final class HealthTest {
         run(2800);
         assertFalse(voter(3).inSync());
         assertEquals(List.of("voter 3 is not in sync"), voter(2).reasonsNotToStop());
-        assertNotNull(bench.peer.beginHandOver(3, Set.of(), effects::add));
+        assertNotNull(bench.peer.beginTransfer(3, Set.of(), effects::add));
         assertTrue(voter(3).connected());
 
         run(10_000);
@@ -318,17 +321,20 @@ final class HealthTest {
     }
 
     @Test
-    void handOverWaitsForADistantSuccessorThatMakesProgress() {
+    void transferWaitsForADistantSuccessorThatMakesProgress() {
         roundTripNanos = 100 * MILLI;
         run(100);
         List<Long> backlog = List.of(propose(1), propose(1), propose(1), propose(1));
         bench.persist();
-        assertNull(bench.peer.beginHandOver(2, Set.of(), effects::add));
+        assertNull(bench.peer.beginTransfer(2, Set.of(), effects::add));
         for (long zxid : backlog) {
             run(1200);
             ack(zxid, 3, 2);
         }
-        assertTrue(sent().contains(new Message.HandOver(2, bench.peer.history().lastZxid())));
+        assertTrue(
+                sent().contains(
+                                new Message.TransferLeadership(
+                                        2, bench.peer.history().lastZxid())));
 
         run(3000);
         assertEquals(2, bench.peer.leader(), "the successor may need seconds for its syncs");

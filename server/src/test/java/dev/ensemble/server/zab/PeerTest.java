@@ -55,7 +55,7 @@ class PeerTest {
                             10 * MILLI,
                             1000 * MILLI,
                             Hello.PROTOCOL);
-            peer = new Peer(config, disk, new RecentLog(disk.stateZxid(), 1000, 1 << 20), 0);
+            peer = new Peer(config, disk, new RecentLog(disk.checkpointZxid(), 1000, 1 << 20), 0);
         }
 
         List<Effect> step(Event event) {
@@ -143,7 +143,7 @@ class PeerTest {
 
     static Payload payload() {
         return new Payload(
-                new TxnHeader(0, 0, 0, 0, 0), new Txn.Refused(Code.NO_NODE), new byte[8]);
+                new TxnHeader(0, 0, 0, 0, 0), new Txn.Rejected(Code.NO_NODE), new byte[8]);
     }
 
     static Message.Notification leading(int leader, long epoch) {
@@ -414,7 +414,7 @@ class PeerTest {
 
     @Test
     @DisplayName("safety rule 1: a request to truncate committed entries stops the process")
-    void refusesToCutWhatIsCommitted() {
+    void rejectsToCutWhatIsCommitted() {
         var bench = new TestPeer(1, 3, member(1));
         bench.step(new Event.Tick());
         bench.promise(2, 2);

@@ -21,7 +21,7 @@ import java.util.List;
 /// The log in memory, and how a learner's log is brought in sync with it.
 class RecentLogTest {
     private static final Payload PAYLOAD =
-            new Payload(new TxnHeader(0, 0, 0, 0, 0), new Txn.Refused(Code.NO_NODE), new byte[10]);
+            new Payload(new TxnHeader(0, 0, 0, 0, 0), new Txn.Rejected(Code.NO_NODE), new byte[10]);
 
     /// Returns a log after `base` with a number of transactions of some epochs.
     ///
@@ -117,7 +117,7 @@ class RecentLogTest {
 
     @Test
     @DisplayName("an entry after a gap is refused (B13, C12)")
-    void refusesHoles() {
+    void rejectsHoles() {
         RecentLog history = history(0, 1, 2);
         assertThrows(IllegalStateException.class, () -> history.append(z(1, 4), PAYLOAD));
         assertThrows(IllegalStateException.class, () -> history.append(z(2, 2), PAYLOAD));

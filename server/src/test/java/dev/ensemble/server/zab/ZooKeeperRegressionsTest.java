@@ -42,7 +42,7 @@ final class ZooKeeperRegressionsTest {
 
     /// Member 1 of three is elected by all. Member 2, whose log lacks the last entry, has promised
     /// epoch 2. No quorum has acked NEWLEADER.
-    private static TestPeer synchronising() {
+    private static TestPeer synchronizing() {
         var bench = new TestPeer(1, 3, member(1));
         bench.step(new Event.Tick());
         bench.linkUp(2, MemberIdentity.State.MEMBER);
@@ -56,7 +56,7 @@ final class ZooKeeperRegressionsTest {
     }
 
     private static TestPeer established() {
-        TestPeer bench = synchronising();
+        TestPeer bench = synchronizing();
         bench.persist();
         bench.receive(2, 2, new Message.AckNewLeader());
         bench.receive(2, 2, new Message.Ack(Zxid.of(1, 2)));
@@ -137,7 +137,7 @@ final class ZooKeeperRegressionsTest {
     @Test
     @DisplayName("C3, C25: NEWLEADER follows the missing entries, and no proposal falls between")
     void newLeaderBehindTheContent() {
-        TestPeer bench = synchronising();
+        TestPeer bench = synchronizing();
         List<Message> content = sentTo(2, bench.effects);
         assertEquals(
                 List.of(
@@ -439,7 +439,7 @@ final class ZooKeeperRegressionsTest {
     @Test
     @DisplayName("C15: an elected leader that fails before it is established commits nothing")
     void failedLeaderClaimsNothing() {
-        TestPeer bench = synchronising();
+        TestPeer bench = synchronizing();
         bench.persist();
         assertEquals(Zxid.of(1, 1), bench.peer.history().committedZxid());
         assertEquals(0, bench.peer.nextZxid());
@@ -527,18 +527,20 @@ final class ZooKeeperRegressionsTest {
     @DisplayName(
             "safety rule 5: a successor takes over once it has every proposal, and none is made"
                     + " meanwhile")
-    void handsOverWhenAllIsThere() {
+    void transfersWhenAllIsThere() {
         TestPeer bench = founded();
         propose(bench, payload());
         bench.effects.clear();
-        assertNull(bench.peer.beginHandOver(0, Set.of(1, 2, 3), bench.effects::add));
+        assertNull(bench.peer.beginTransfer(0, Set.of(1, 2, 3), bench.effects::add));
         assertEquals(0, bench.peer.nextZxid());
-        assertTrue(bench.peer.isHandingOver());
-        assertFalse(contains(sent(bench.persist()), Message.HandOver.class));
+        assertTrue(bench.peer.isTransferring());
+        assertFalse(contains(sent(bench.persist()), Message.TransferLeadership.class));
         var handed = bench.receive(2, 2, new Message.Ack(bench.peer.history().lastZxid()));
         assertTrue(
                 sentTo(2, handed)
-                        .contains(new Message.HandOver(2, bench.peer.history().lastZxid())));
+                        .contains(
+                                new Message.TransferLeadership(
+                                        2, bench.peer.history().lastZxid())));
         assertEquals(2, bench.peer.leader());
         assertTrue(contains(sentTo(2, handed), Message.FollowerInfo.class));
     }
@@ -547,17 +549,17 @@ final class ZooKeeperRegressionsTest {
     @DisplayName("safety rule 5: a leader whose successor does not catch up in time remains leader")
     void leadsOnIfNobodyCanTakeOver() {
         TestPeer bench = founded();
-        assertNotNull(bench.peer.beginHandOver(3, Set.of(3), _ -> {}), "member 3 is not in sync");
+        assertNotNull(bench.peer.beginTransfer(3, Set.of(3), _ -> {}), "member 3 is not in sync");
         propose(bench, payload());
-        assertNull(bench.peer.beginHandOver(2, Set.of(2), bench.effects::add));
+        assertNull(bench.peer.beginTransfer(2, Set.of(2), bench.effects::add));
         List<Effect> effects = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             bench.now += 50 * MILLI;
             effects.addAll(bench.receive(2, 2, new Message.Pong(0, false, 0)));
             effects.addAll(bench.step(new Event.Tick()));
         }
-        assertTrue(effects.contains(new Effect.HandOverFailed(2)));
-        assertFalse(contains(sent(effects), Message.HandOver.class));
+        assertTrue(effects.contains(new Effect.TransferFailed(2)));
+        assertFalse(contains(sent(effects), Message.TransferLeadership.class));
         assertTrue(bench.peer.nextZxid() != 0);
     }
 
@@ -566,7 +568,7 @@ final class ZooKeeperRegressionsTest {
     @DisplayName(
             "safety rules 3 and 5: on a hand-over a member waits for its disk before it leads or"
                     + " follows")
-    void handedOverMemberWaitsForItsDisk() {
+    void transferredMemberWaitsForItsDisk() {
         for (int successor : new int[] {1, 3}) {
             var bench = new TestPeer(1, 3, member(1));
             bench.step(new Event.Tick());
@@ -578,7 +580,7 @@ final class ZooKeeperRegressionsTest {
             bench.receive(2, 2, new Message.UpToDate(Zxid.of(1, 2)));
             bench.receive(2, 2, new Message.Proposal(Zxid.of(2, 1), payload()));
             bench.receive(3, 0, new Message.FollowerInfo(2, 0));
-            var handed = bench.receive(2, 2, new Message.HandOver(successor, 0));
+            var handed = bench.receive(2, 2, new Message.TransferLeadership(successor, 0));
             assertEquals(successor, bench.peer.leader());
             assertFalse(contains(sent(handed), Message.FollowerInfo.class));
             assertEquals(List.of(), disk(handed));
@@ -641,7 +643,7 @@ final class ZooKeeperRegressionsTest {
         assertTrue(bench.peer.isConfigurationPending());
         assertTrue(bench.peer.history().committedZxid() < change);
         assertNotNull(
-                bench.peer.beginHandOver(2, Set.of(2), _ -> {}),
+                bench.peer.beginTransfer(2, Set.of(2), _ -> {}),
                 "no hand-over while a change is pending");
         bench.receive(3, 0, new Message.FollowerInfo(1, 0));
         bench.receive(3, 2, new Message.AckEpoch(true, 1, Zxid.of(1, 2), List.of(Zxid.of(1, 2))));

@@ -53,7 +53,7 @@ public record TlsStage(Side peers, Side clients) {
     /// TLS for one kind of connection.
     ///
     /// @param source origin of keys and certificates: `operator`, or `secret/` with the name of a
-    ///     Secret; empty without TLS
+    ///   Secret; empty without TLS
     public record Side(Mode mode, String source) {
         static final Side OFF = new Side(Mode.Off, "");
 
@@ -119,7 +119,7 @@ public record TlsStage(Side peers, Side clients) {
     /// Returns the stage that a spec asks for.
     ///
     /// @param peersByDefault whether members use TLS with operator-issued certificates if the spec
-    ///     does not configure connections between members
+    ///   does not configure connections between members
     public static TlsStage target(String name, EnsembleSpec spec, boolean peersByDefault) {
         EnsembleSpec.Tls tls = spec.tls();
         EnsembleSpec.PeerTls peer = tls == null ? null : tls.peer();

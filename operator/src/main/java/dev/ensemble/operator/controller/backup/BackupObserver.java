@@ -95,10 +95,10 @@ record BackupObserver(Environment environment, EnsembleClient members) {
             return new Observation(
                     new BackupFacts.NoJob(ensemble != null, false, true, false, null));
         }
-        EnsembleBackupSpec.Claim claim = spec.destination().claim();
-        boolean claimExists =
-                claim == null
-                        || reader.get(PersistentVolumeClaim.class, namespace, claim.name()) != null;
+        EnsembleBackupSpec.Claim pvc = spec.destination().claim();
+        boolean pvcExists =
+                pvc == null
+                        || reader.get(PersistentVolumeClaim.class, namespace, pvc.name()) != null;
         S3Bucket bucket = spec.destination().s3();
         String name = bucket == null ? null : bucket.secretName();
         boolean secretMissing = false;
@@ -113,7 +113,7 @@ record BackupObserver(Environment environment, EnsembleClient members) {
                 throw e;
             }
         }
-        var facts = new BackupFacts.NoJob(true, true, claimExists, secretMissing, data);
+        var facts = new BackupFacts.NoJob(true, true, pvcExists, secretMissing, data);
         return new Observation(facts, ensemble, snapshot, Map.of(), "");
     }
 

@@ -161,7 +161,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
         String message =
                 switch (outcome) {
                     case RequestOutcome.Done _ -> " serves the backup";
-                    case RequestOutcome.Refused(String why) -> " rejects the request: " + why;
+                    case RequestOutcome.Rejected(String why) -> " rejects the request: " + why;
                     case RequestOutcome.Unknown(String why) -> ": " + why;
                 };
         BackupReason reason =

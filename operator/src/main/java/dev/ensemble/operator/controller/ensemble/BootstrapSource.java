@@ -54,13 +54,13 @@ record BootstrapSource(RenderContext context) {
                     migration != null && migration.hasFinalizer(Migrations.FINALIZER),
                     mirror != null && set != null && MirrorSet.isOutdated(mirror, set));
         }
-        List<String> claims = claims().stream().map(each -> each.getMetadata().getName()).toList();
-        boolean claimsExist = snapshot.claims().keySet().containsAll(claims);
+        List<String> pvcs = pvcs().stream().map(each -> each.getMetadata().getName()).toList();
+        boolean pvcsExist = snapshot.pvcs().keySet().containsAll(pvcs);
         if (source.fromZooKeeper() == null) {
             Job job = restoreJob();
             return new BootstrapFacts.Restore(
                     reader.job(job),
-                    claimsExist,
+                    pvcsExist,
                     source.fromVolume() == null ? null : reader.sourceInUse(job));
         }
         // The import Job is read first, so the later reads see a server that ran during the import.
@@ -71,7 +71,7 @@ record BootstrapSource(RenderContext context) {
             JobState state = reader.job(job);
             servers.add(new BootstrapFacts.Source(state, reader.sourceInUse(job), history(state)));
         }
-        return new BootstrapFacts.Import(servers, importJob, claims, claimsExist);
+        return new BootstrapFacts.Import(servers, importJob, pvcs, pvcsExist);
     }
 
     /// Parses the report of `ensemble inspect zookeeper`; null if there is no valid one.
@@ -91,8 +91,8 @@ record BootstrapSource(RenderContext context) {
     }
 
     /// Returns the PVCs of the first member.
-    List<PersistentVolumeClaim> claims() {
-        return RestoreJob.claims(context, 0);
+    List<PersistentVolumeClaim> pvcs() {
+        return RestoreJob.pvcs(context, 0);
     }
 
     Job restoreJob() {

@@ -15,7 +15,7 @@ import java.util.Map;
 /// Executes the steps that give a new ensemble its initial data and record its formation.
 record BootstrapSteps(Execution execution) {
     Step restore() {
-        return start(source().claims(), source().restoreJob(), "the restore of the backup");
+        return start(source().pvcs(), source().restoreJob(), "the restore of the backup");
     }
 
     Step inspect(Step.InspectZooKeeper step) {
@@ -27,13 +27,13 @@ record BootstrapSteps(Execution execution) {
 
     Step importData(Step.ImportZooKeeper step) {
         return start(
-                source().claims(),
+                source().pvcs(),
                 source().importJob(step.server(), step.afterEpoch()),
                 "the import from ZooKeeper");
     }
 
-    private Step start(List<PersistentVolumeClaim> claims, Job job, String purpose) {
-        execution.writer().startJob(claims, job);
+    private Step start(List<PersistentVolumeClaim> pvcs, Job job, String purpose) {
+        execution.writer().startJob(pvcs, job);
         return new Step.Wait(
                 List.of("%s: Job %s was created".formatted(purpose, job.getMetadata().getName())));
     }
@@ -46,7 +46,7 @@ record BootstrapSteps(Execution execution) {
 
     Step markRestored(Step.MarkRestored step) {
         String name = execution.context().name();
-        mark(execution.snapshot().claims(name, 0));
+        mark(execution.snapshot().pvcs(name, 0));
         EnsembleSpec.FromBackup backup = source().source().fromBackup();
         EnsembleSpec.FromVolume copy = source().source().fromVolume();
         if (copy != null) {
@@ -68,7 +68,7 @@ record BootstrapSteps(Execution execution) {
     }
 
     Step markBootstrapped(Step.MarkBootstrapped step) {
-        mark(execution.snapshot().claims().values());
+        mark(execution.snapshot().pvcs().values());
         execution.recordEvent(
                 EventRecorder.EventReason.Bootstrapped,
                 "The ensemble has formed; it never forms a second time");
@@ -76,9 +76,9 @@ record BootstrapSteps(Execution execution) {
     }
 
     /// The PVCs are marked first, because they outlive the resource and all other objects.
-    private void mark(Collection<PersistentVolumeClaim> claims) {
+    private void mark(Collection<PersistentVolumeClaim> pvcs) {
         Map<String, String> record = Map.of(Labels.BOOTSTRAPPED, execution.seen().now().toString());
-        claims.forEach(claim -> execution.writer().annotateClaim(claim, record));
+        pvcs.forEach(pvc -> execution.writer().annotatePvc(pvc, record));
     }
 
     private BootstrapSource source() {

@@ -78,7 +78,7 @@ final class CachePolicy {
 
     /// Returns whether a decision based on the caches may be reported as is. Any problem needs a
     /// full read: its cause may be a missing Secret, which the operator has to recreate.
-    boolean suffice(Observation seen, Decision decision) {
+    boolean isSufficient(Observation seen, Decision decision) {
         LastRead last = reads.get(seen.resource().getMetadata().getUid());
         return last != null
                 // The certificates must follow the addresses of the load balancers.

@@ -25,8 +25,8 @@ record Execution(
         return seen.snapshot();
     }
 
-    RetryBackoff.Refusals refusals() {
-        return dependencies.backoff().refusalsOf(seen.resource());
+    RetryBackoff.Rejections rejections() {
+        return dependencies.backoff().rejectionsOf(seen.resource());
     }
 
     URI adminRoot(int myid) {
@@ -42,18 +42,18 @@ record Execution(
     }
 
     /// Records a rejection as an event, only once while its message stays the same.
-    void recordRefusal(EventRecorder.EventReason reason, String message) {
+    void recordRejection(EventRecorder.EventReason reason, String message) {
         dependencies
                 .events()
                 .recordIfChanged(writer, seen.resource(), reason, reason.name(), message);
     }
 
-    Step waitAfterRefusal(EventRecorder.EventReason reason, String message) {
-        recordRefusal(reason, message);
+    Step waitAfterRejection(EventRecorder.EventReason reason, String message) {
+        recordRejection(reason, message);
         return new Step.Wait(List.of(message));
     }
 
-    void clearRefusal(EventRecorder.EventReason reason) {
+    void clearRejection(EventRecorder.EventReason reason) {
         dependencies.events().clear(seen.resource(), reason);
     }
 }

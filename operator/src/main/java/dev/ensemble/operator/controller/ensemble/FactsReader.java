@@ -12,7 +12,7 @@ import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Leadership;
 import dev.ensemble.operator.plan.Facts.Member;
 import dev.ensemble.operator.plan.RebalanceFacts;
-import dev.ensemble.operator.resources.ClaimTemplate;
+import dev.ensemble.operator.resources.PvcTemplate;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.ZooCfg;
 
@@ -151,7 +151,7 @@ public final class FactsReader {
                                 answers.get(myid) instanceof StatusAnswer.Unknown(String why)
                                         ? why
                                         : null,
-                                snapshot.claims(set, ordinal).stream()
+                                snapshot.pvcs(set, ordinal).stream()
                                         .map(each -> volume(each, ordinal))
                                         .toList());
         Facts observed =
@@ -164,7 +164,7 @@ public final class FactsReader {
                                 context.image(),
                                 configHashes.current(),
                                 snapshot.isControllerCurrent(revision)),
-                        shapes(ClaimTemplate.in(snapshot.members())),
+                        shapes(PvcTemplate.in(snapshot.members())),
                         leadership,
                         new Facts.TlsProgress(context.tls().stage(), context.tlsTarget()),
                         row.createAll(name, first, Math.min(last, MAX_MEMBERS)),
@@ -172,7 +172,7 @@ public final class FactsReader {
                                 context.spec().observers().replicas(),
                                 firstObserver,
                                 context.observerCount(),
-                                shapes(ClaimTemplate.in(snapshot.observers())),
+                                shapes(PvcTemplate.in(snapshot.observers())),
                                 configuredObservers(leadership, statuses, name),
                                 row.createAll(
                                         observers,
@@ -223,12 +223,12 @@ public final class FactsReader {
     private static List<Facts.VolumeState> unusedVolumes(
             ClusterSnapshot snapshot, RenderContext context, String set, int size) {
         List<Facts.VolumeState> spare = new ArrayList<>();
-        for (PersistentVolumeClaim claim : snapshot.claims().values()) {
-            int ordinal = Labels.ordinal(set, claim.getMetadata().getName());
+        for (PersistentVolumeClaim pvc : snapshot.pvcs().values()) {
+            int ordinal = Labels.ordinal(set, pvc.getMetadata().getName());
             if (ordinal >= size
                     && context.ensembleId()
-                            .equals(ClusterSnapshot.annotation(claim, Labels.ENSEMBLE_ID))) {
-                spare.add(volume(claim, ordinal));
+                            .equals(ClusterSnapshot.annotation(pvc, Labels.ENSEMBLE_ID))) {
+                spare.add(volume(pvc, ordinal));
             }
         }
         return spare;
@@ -256,20 +256,20 @@ public final class FactsReader {
                 && address.contains("." + Labels.peers(name) + ".");
     }
 
-    private static Facts.VolumeState volume(PersistentVolumeClaim claim, int ordinal) {
+    private static Facts.VolumeState volume(PersistentVolumeClaim pvc, int ordinal) {
         Quantity requested =
-                claim.getSpec().getResources() == null
-                                || claim.getSpec().getResources().getRequests() == null
+                pvc.getSpec().getResources() == null
+                                || pvc.getSpec().getResources().getRequests() == null
                         ? null
-                        : claim.getSpec().getResources().getRequests().get("storage");
+                        : pvc.getSpec().getResources().getRequests().get("storage");
         Quantity capacity =
-                claim.getStatus() == null || claim.getStatus().getCapacity() == null
+                pvc.getStatus() == null || pvc.getStatus().getCapacity() == null
                         ? null
-                        : claim.getStatus().getCapacity().get("storage");
+                        : pvc.getStatus().getCapacity().get("storage");
         String waiting =
-                claim.getStatus() == null || claim.getStatus().getConditions() == null
+                pvc.getStatus() == null || pvc.getStatus().getConditions() == null
                         ? null
-                        : claim.getStatus().getConditions().stream()
+                        : pvc.getStatus().getConditions().stream()
                                 .filter(each -> "True".equals(each.getStatus()))
                                 .map(each ->
                                         each.getMessage() == null || each.getMessage().isEmpty()
@@ -278,19 +278,19 @@ public final class FactsReader {
                                 .findFirst()
                                 .orElse(null);
         return new Facts.VolumeState(
-                claim.getMetadata().getName(),
-                String.valueOf(claim.getMetadata().getUid()),
+                pvc.getMetadata().getName(),
+                String.valueOf(pvc.getMetadata().getUid()),
                 ordinal,
                 requested == null ? 0 : bytes(requested.toString()),
                 capacity == null ? 0 : bytes(capacity.toString()),
-                claim.getMetadata().getDeletionTimestamp() != null,
+                pvc.getMetadata().getDeletionTimestamp() != null,
                 waiting,
-                claim.getSpec().getStorageClassName(),
-                "true".equals(ClusterSnapshot.annotation(claim, Labels.REPLACE)));
+                pvc.getSpec().getStorageClassName(),
+                "true".equals(ClusterSnapshot.annotation(pvc, Labels.REPLACE)));
     }
 
     public static Map<VolumeKind, Facts.VolumeShape> shapes(
-            Map<VolumeKind, ClaimTemplate> templates) {
+            Map<VolumeKind, PvcTemplate> templates) {
         Map<VolumeKind, Facts.VolumeShape> shapes = new EnumMap<>(VolumeKind.class);
         templates.forEach((kind, each) ->
                 shapes.put(kind, new Facts.VolumeShape(bytes(each.size()), each.storageClass())));
@@ -434,7 +434,7 @@ public final class FactsReader {
                         ? 0
                         : container.getRestartCount(),
                 pod.getSpec() == null ? null : pod.getSpec().getNodeName(),
-                isReady ? null : podDiagnosis.diagnose(pod, snapshot.claims(ensemble, ordinal)));
+                isReady ? null : podDiagnosis.diagnose(pod, snapshot.pvcs(ensemble, ordinal)));
     }
 
     private static EnsembleStatus.@Nullable Metrics metrics(

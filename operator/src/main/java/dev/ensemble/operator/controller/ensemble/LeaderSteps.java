@@ -80,12 +80,12 @@ record LeaderSteps(Execution execution) {
                         .changeMembers(leader, execution.audience(), change);
         return switch (outcome) {
             case RequestOutcome.Done _ -> {
-                execution.clearRefusal(EventRecorder.EventReason.ServerRefused);
+                execution.clearRejection(EventRecorder.EventReason.ServerRefused);
                 execution.recordEvent(event, "The leader was asked to " + what);
                 yield step;
             }
-            case RequestOutcome.Refused(String why) ->
-                    execution.waitAfterRefusal(
+            case RequestOutcome.Rejected(String why) ->
+                    execution.waitAfterRejection(
                             EventRecorder.EventReason.ServerRefused,
                             "The leader refused to %s: %s".formatted(what, why));
             case RequestOutcome.Unknown(String why) ->
@@ -107,34 +107,34 @@ record LeaderSteps(Execution execution) {
                 : Labels.pod(Labels.observers(name), observer);
     }
 
-    Step handOver(Step.HandOver handOver) {
+    Step transferLeadership(Step.TransferLeadership transfer) {
         Facts facts = execution.seen().members().facts();
         Facts.LeaderZone zone = facts.goal().leaderZone();
         if (zone != null
                 && facts.voters().stream()
-                        .anyMatch(each -> each.myid() == handOver.to() && zone.contains(each))) {
-            execution.refusals().recordLeaderMove(execution.seen().now());
+                        .anyMatch(each -> each.myid() == transfer.to() && zone.contains(each))) {
+            execution.rejections().recordLeaderMove(execution.seen().now());
         }
-        URI leader = execution.adminRoot(handOver.from());
+        URI leader = execution.adminRoot(transfer.from());
         RequestOutcome outcome =
                 execution
                         .dependencies()
                         .memberClient()
-                        .handOver(leader, execution.audience(), handOver.to());
-        String to = podNames(List.of(handOver.to()));
+                        .transferLeadership(leader, execution.audience(), transfer.to());
+        String to = podNames(List.of(transfer.to()));
         return switch (outcome) {
             case RequestOutcome.Done _ -> {
-                execution.clearRefusal(EventRecorder.EventReason.ServerRefused);
+                execution.clearRejection(EventRecorder.EventReason.ServerRefused);
                 execution.recordEvent(
                         EventRecorder.EventReason.HandOver,
                         "%s was asked to transfer leadership to %s: %s"
                                 .formatted(
-                                        podNames(List.of(handOver.from())), to, handOver.reason()));
-                yield handOver;
+                                        podNames(List.of(transfer.from())), to, transfer.reason()));
+                yield transfer;
             }
-            case RequestOutcome.Refused(String why) -> {
-                execution.refusals().recordHandOverRefusal(execution.seen().now());
-                yield execution.waitAfterRefusal(
+            case RequestOutcome.Rejected(String why) -> {
+                execution.rejections().recordTransferRejection(execution.seen().now());
+                yield execution.waitAfterRejection(
                         EventRecorder.EventReason.ServerRefused,
                         "The leader refused to transfer leadership to %s: %s".formatted(to, why));
             }

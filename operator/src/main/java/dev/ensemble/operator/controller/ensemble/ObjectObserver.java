@@ -34,7 +34,7 @@ final class ObjectObserver {
     private final ClusterReader reader;
     private final ClusterSnapshot snapshot;
     private final Target target;
-    private final RetryBackoff.Refusals refusals;
+    private final RetryBackoff.Rejections rejections;
     private final Instant now;
 
     private final List<Change> prerequisites = new ArrayList<>();
@@ -46,12 +46,12 @@ final class ObjectObserver {
             ClusterReader reader,
             ClusterSnapshot snapshot,
             Target target,
-            RetryBackoff.Refusals refusals,
+            RetryBackoff.Rejections rejections,
             Instant now) {
         this.reader = reader;
         this.snapshot = snapshot;
         this.target = target;
-        this.refusals = refusals;
+        this.rejections = rejections;
         this.now = now;
     }
 
@@ -83,10 +83,10 @@ final class ObjectObserver {
                 || (context.spec().bootstrap() == null && context.data().recovery() == null)) {
             return;
         }
-        boolean claimWaits =
-                snapshot.claims().values().stream().anyMatch(HasMetadata::isMarkedForDeletion);
+        boolean pvcWaits =
+                snapshot.pvcs().values().stream().anyMatch(HasMetadata::isMarkedForDeletion);
         for (Job job : reader.completeRestoreJobs(context.namespace(), context.name())) {
-            if (claimWaits || job.getSpec().getTtlSecondsAfterFinished() == null) {
+            if (pvcWaits || job.getSpec().getTtlSecondsAfterFinished() == null) {
                 prerequisites.add(new Change.Delete(job));
             }
         }
@@ -102,7 +102,7 @@ final class ObjectObserver {
         // Without the permission to delete it, a disabled NetworkPolicy stays and admits
         // everything.
         if (!target.context().spec().networkPolicy().enabled()
-                && (!refusals.isPolicyDeletionForbidden()
+                && (!rejections.isPolicyDeletionForbidden()
                         || reader.cached(NetworkPolicy.class).isEmpty())) {
             wanted.removeIf(NetworkPolicy.class::isInstance);
         }
@@ -166,7 +166,7 @@ final class ObjectObserver {
         return new ObjectFacts(
                 prerequisites,
                 statefulSets,
-                target.isFrozen() ? List.of() : claimChanges(),
+                target.isFrozen() ? List.of() : pvcChanges(),
                 leftovers,
                 conflict,
                 snapshot.members() != null,
@@ -176,35 +176,35 @@ final class ObjectObserver {
     }
 
     /// A PVC that was created after the formation replaces a lost one and lacks the records.
-    private List<Change> claimChanges() {
+    private List<Change> pvcChanges() {
         String bootstrapped = target.context().bootstrappedAt();
         String recovery = snapshot.lastRecovery();
         List<Change> changes = new ArrayList<>();
-        for (PersistentVolumeClaim claim : snapshot.claims().values()) {
+        for (PersistentVolumeClaim pvc : snapshot.pvcs().values()) {
             Map<String, String> missing = new TreeMap<>();
             if (bootstrapped != null
-                    && ClusterSnapshot.annotation(claim, Labels.BOOTSTRAPPED) == null) {
+                    && ClusterSnapshot.annotation(pvc, Labels.BOOTSTRAPPED) == null) {
                 missing.put(Labels.BOOTSTRAPPED, bootstrapped);
             }
-            if (ClusterSnapshot.annotation(claim, Labels.USED_BY) == null) {
+            if (ClusterSnapshot.annotation(pvc, Labels.USED_BY) == null) {
                 missing.put(
                         Labels.USED_BY,
                         target.context().namespace() + "/" + target.context().name());
             }
-            if (!Labels.keptByArgoCd(claim)) {
+            if (!Labels.keptByArgoCd(pvc)) {
                 missing.putAll(Labels.KEPT_BY_ARGO_CD);
             }
             if (recovery != null
-                    && !recovery.equals(ClusterSnapshot.annotation(claim, Labels.RECOVERY))) {
+                    && !recovery.equals(ClusterSnapshot.annotation(pvc, Labels.RECOVERY))) {
                 missing.put(Labels.RECOVERY, recovery);
             }
             if (!missing.isEmpty()) {
-                changes.add(new Change.Annotate(claim, missing));
+                changes.add(new Change.Annotate(pvc, missing));
             }
             ExtraMetadata.Changes inherited =
-                    ExtraMetadata.of(target.context().spec()).changesFor(claim.getMetadata());
-            if (!inherited.isEmpty() && !claim.isMarkedForDeletion()) {
-                changes.add(new Change.Inherit(claim, inherited.labels(), inherited.annotations()));
+                    ExtraMetadata.of(target.context().spec()).changesFor(pvc.getMetadata());
+            if (!inherited.isEmpty() && !pvc.isMarkedForDeletion()) {
+                changes.add(new Change.Inherit(pvc, inherited.labels(), inherited.annotations()));
             }
         }
         return changes;
@@ -218,7 +218,8 @@ final class ObjectObserver {
                             ? null
                             : new PodDiagnosis(reader).podCreationProblem(set);
             if (reason != null) {
-                return new ObjectFacts.RejectedPods(observers, reason, refusals.isPodRetryDue(now));
+                return new ObjectFacts.RejectedPods(
+                        observers, reason, rejections.isPodRetryDue(now));
             }
         }
         return null;

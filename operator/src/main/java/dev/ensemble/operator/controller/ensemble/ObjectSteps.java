@@ -66,13 +66,13 @@ record ObjectSteps(Execution execution) {
                 case Change.Inherit inherit -> {
                     execution
                             .writer()
-                            .patchClaimMetadata(
-                                    inherit.claim(), inherit.labels(), inherit.annotations());
-                    changed.add(describe(inherit.claim()));
+                            .patchPvcMetadata(
+                                    inherit.pvc(), inherit.labels(), inherit.annotations());
+                    changed.add(describe(inherit.pvc()));
                 }
                 case Change.Annotate annotate -> {
-                    execution.writer().annotateClaim(annotate.claim(), annotate.annotations());
-                    changed.add(describe(annotate.claim()));
+                    execution.writer().annotatePvc(annotate.pvc(), annotate.annotations());
+                    changed.add(describe(annotate.pvc()));
                 }
             }
         }
@@ -95,7 +95,7 @@ record ObjectSteps(Execution execution) {
             if (!(existing instanceof NetworkPolicy) || !ApiErrors.isForbidden(e)) {
                 throw e;
             }
-            execution.refusals().recordPolicyDeletionForbidden();
+            execution.rejections().recordPolicyDeletionForbidden();
             return false;
         }
     }

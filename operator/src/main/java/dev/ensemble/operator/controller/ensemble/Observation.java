@@ -10,7 +10,7 @@ import java.time.Instant;
 /// What one reconciliation has read.
 ///
 /// @param situation the input of the plan; the other components are for executing and reporting its
-///     step
+///   step
 /// @param members the members' responses
 /// @param caUpdate what the operator's CA would write to its Secrets
 record Observation(

@@ -20,7 +20,7 @@ import dev.ensemble.operator.plan.RebalanceFacts;
 import dev.ensemble.operator.plan.RetentionFacts;
 import dev.ensemble.operator.plan.Situation;
 import dev.ensemble.operator.resources.CertManagerCertificate;
-import dev.ensemble.operator.resources.ClaimTemplate;
+import dev.ensemble.operator.resources.PvcTemplate;
 import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -63,7 +63,7 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
         List<String> leftovers = new VolumeOwners(resource, found).leftovers();
         // Nothing recorded on the leftover objects may reach the status.
         ClusterSnapshot snapshot = leftovers.isEmpty() ? found : ClusterSnapshot.EMPTY;
-        dependencies.backoff().refusalsOf(resource).nodeZones().forget();
+        dependencies.backoff().rejectionsOf(resource).nodeZones().forget();
         TargetRenderer renderer = renderer(resource, snapshot);
         EnsembleMigration migration =
                 renderer.awaitsMigration() ? reader.migration(namespace, name) : null;
@@ -122,13 +122,13 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
             Ensemble resource, Target target, FactsReader.Reading members) {
         return new RebalanceFacts(
                 Boolean.TRUE.equals(target.context().spec().availability().rebalanceClients()),
-                dependencies.backoff().refusalsOf(resource).mayRebalance(now),
+                dependencies.backoff().rejectionsOf(resource).mayRebalance(now),
                 members.rebalancings());
     }
 
     private RetentionFacts retention(Ensemble resource, ClusterSnapshot snapshot) {
         return new VolumeOwners(resource, snapshot)
-                .retention(dependencies.backoff().refusalsOf(resource).isFinalizerDenied(now));
+                .retention(dependencies.backoff().rejectionsOf(resource).isFinalizerDenied(now));
     }
 
     private TargetRenderer renderer(Ensemble resource, ClusterSnapshot snapshot) {
@@ -137,7 +137,7 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
 
     private ObjectObserver objects(Ensemble resource, ClusterSnapshot snapshot, Target target) {
         return new ObjectObserver(
-                reader, snapshot, target, dependencies.backoff().refusalsOf(resource), now);
+                reader, snapshot, target, dependencies.backoff().rejectionsOf(resource), now);
     }
 
     /// An installation may forbid the operator to read Secrets. Then it issues no certificates.
@@ -177,12 +177,12 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
 
     private Facts.Goal goal(
             Ensemble resource, EnsembleSpec spec, ClusterSnapshot snapshot, String revision) {
-        RetryBackoff.Refusals refusals = dependencies.backoff().refusalsOf(resource);
+        RetryBackoff.Rejections rejections = dependencies.backoff().rejectionsOf(resource);
         Map<VolumeKind, Long> bytes = new EnumMap<>(VolumeKind.class);
         spec.storage()
                 .volumes()
                 .forEach((kind, volume) -> {
-                    if (refusals.growthRefusal(kind, now) == null) {
+                    if (rejections.growthRejection(kind, now) == null) {
                         bytes.put(kind, volume.bytes());
                     }
                 });
@@ -195,7 +195,7 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
                                 || revision.equals(spec.update().approvedRevision()),
                         Cron.closedWindow(spec.update().maintenanceWindows(), now),
                         spec.update().leader() == EnsembleSpec.Leader.TransferFirst
-                                && !refusals.isHandOverRefused(now),
+                                && !rejections.isTransferRejected(now),
                         spec.update().minReadySeconds(),
                         spec.update().memberTimeoutSeconds()),
                 spec.hibernate(),
@@ -203,24 +203,25 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
                 spec.storage().retention().whenScaled() == EnsembleSpec.Keep.Delete,
                 snapshot.uninformedSurvivor(resource.getMetadata().getName(), spec.firstMyid()),
                 replaceWith(spec),
-                leaderZone(spec, snapshot, refusals));
+                leaderZone(spec, snapshot, rejections));
     }
 
     private Facts.@Nullable LeaderZone leaderZone(
-            EnsembleSpec spec, ClusterSnapshot snapshot, RetryBackoff.Refusals refusals) {
+            EnsembleSpec spec, ClusterSnapshot snapshot, RetryBackoff.Rejections rejections) {
         String zone = spec.availability().preferredLeaderZone();
         return zone == null
                 ? null
                 : new Facts.LeaderZone(
                         zone,
-                        refusals.nodeZones()
+                        rejections
+                                .nodeZones()
                                 .nodesIn(zone, snapshot.pods().values(), reader::zoneOf),
-                        refusals.mayMoveLeader(now));
+                        rejections.mayMoveLeader(now));
     }
 
     private static Map<VolumeKind, Facts.VolumeShape> replaceWith(EnsembleSpec spec) {
         return Boolean.TRUE.equals(spec.storage().allowReplacement())
-                ? FactsReader.shapes(ClaimTemplate.of(spec))
+                ? FactsReader.shapes(PvcTemplate.of(spec))
                 : Map.of();
     }
 }

@@ -96,7 +96,7 @@ record OperatorCa(
         if (context.certificateNames(stage).isEmpty()) {
             return Update.NONE;
         }
-        List<String> names = new ArrayList<>(List.of(authorityName(), Labels.keys(context.name())));
+        List<String> names = new ArrayList<>(List.of(caName(), Labels.keys(context.name())));
         if (!context.keyOwners(stage).isEmpty()) {
             names.add(Labels.keyPasswords(context.name()));
         }
@@ -126,7 +126,7 @@ record OperatorCa(
             CertificateRotation.LoadedCertificates loaded,
             Map<String, Secret> stored) {
         String keysName = Labels.keys(context.name());
-        Map<String, String> authority = entries(stored.get(authorityName()));
+        Map<String, String> ca = entries(stored.get(caName()));
         Map<String, String> owners = context.keyOwners(stage);
         Map<String, Map<String, String>> content = new LinkedHashMap<>();
 
@@ -135,25 +135,21 @@ record OperatorCa(
             // Existing passwords stay, because running members keep theirs.
             String name = Labels.keyPasswords(context.name());
             Map<String, String> entries = entries(stored.get(name));
-            passwords =
-                    KeyPasswords.of(
-                            entries.get(KeyPasswords.SEED), authority.get(KeyPasswords.SEED));
+            passwords = KeyPasswords.of(entries.get(KeyPasswords.SEED), ca.get(KeyPasswords.SEED));
             entries.putAll(passwords.entries(owners.values()));
             content.put(name, entries);
         }
         CertificateRotation.Decision next =
                 CertificateRotation.next(
                         issuer,
-                        TlsSecrets.of(authority, entries(stored.get(keysName))),
+                        TlsSecrets.of(ca, entries(stored.get(keysName))),
                         requirements(stage, passwords),
                         loaded,
                         now);
         TlsSecrets secrets = next.secrets();
         content.put(
-                authorityName(),
-                passwords == null
-                        ? secrets.authorityEntries()
-                        : passwords.addTo(secrets.authorityEntries()));
+                caName(),
+                passwords == null ? secrets.caEntries() : passwords.addTo(secrets.caEntries()));
         content.put(keysName, secrets.memberEntries());
 
         List<Write> writes = new ArrayList<>();
@@ -213,7 +209,7 @@ record OperatorCa(
                         ClusterSnapshot.annotation(desired, Labels.REVISION));
     }
 
-    private String authorityName() {
+    private String caName() {
         return Labels.authority(context.name());
     }
 

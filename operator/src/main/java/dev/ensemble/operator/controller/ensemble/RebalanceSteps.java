@@ -25,7 +25,7 @@ record RebalanceSteps(Execution execution) {
     /// The run is still reported as running while it waits for its last clients. The backoff keeps
     /// the request from being retried meanwhile.
     Step stop(Step.StopRebalance step) {
-        execution.refusals().postponeRebalance(execution.seen().now());
+        execution.rejections().postponeRebalance(execution.seen().now());
         return finish(
                 execution
                         .dependencies()
@@ -37,16 +37,16 @@ record RebalanceSteps(Execution execution) {
 
     private Step finish(RequestOutcome outcome, String verb) {
         switch (outcome) {
-            case RequestOutcome.Done _ -> execution.clearRefusal(EventReason.RebalanceRefused);
-            case RequestOutcome.Refused(String why) -> postpone(verb, why);
+            case RequestOutcome.Done _ -> execution.clearRejection(EventReason.RebalanceRefused);
+            case RequestOutcome.Rejected(String why) -> postpone(verb, why);
             case RequestOutcome.Unknown(String why) -> postpone(verb, why);
         }
         return new Step.Nothing();
     }
 
     private void postpone(String verb, String why) {
-        execution.refusals().postponeRebalance(execution.seen().now());
-        execution.recordRefusal(
+        execution.rejections().postponeRebalance(execution.seen().now());
+        execution.recordRejection(
                 EventReason.RebalanceRefused,
                 "Cannot %s rebalancing the clients: %s".formatted(verb, why));
     }

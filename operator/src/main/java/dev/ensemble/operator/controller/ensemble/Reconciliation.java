@@ -36,7 +36,7 @@ record Reconciliation(Dependencies dependencies, ClusterReader reader, ClusterWr
         if (caches.mayUse(cached, reader, now)) {
             Observation seen = observer.fromCaches(cached);
             Decision decision = decide(seen);
-            if (caches.suffice(seen, decision)) {
+            if (caches.isSufficient(seen, decision)) {
                 return report(seen, decision);
             }
         }

@@ -99,7 +99,7 @@ record Reporter(
                 new StatusReport.Obstacles(
                         seen.target().specProblems(),
                         outcome.problem(),
-                        growthRefusal(),
+                        growthRejection(),
                         seen.situation().certificates().ca().rotationWaitsFor()),
                 new StatusReport.Origin(ensembleId, bootstrapped, dataSource),
                 new StatusReport.Addresses(
@@ -128,10 +128,10 @@ record Reporter(
         return read == null ? last : CoarseMetrics.update(last, read);
     }
 
-    private @Nullable String growthRefusal() {
-        RetryBackoff.Refusals refusals = dependencies.backoff().refusalsOf(seen.resource());
+    private @Nullable String growthRejection() {
+        RetryBackoff.Rejections rejections = dependencies.backoff().rejectionsOf(seen.resource());
         return Arrays.stream(VolumeKind.values())
-                .map(each -> refusals.growthRefusal(each, seen.now()))
+                .map(each -> rejections.growthRejection(each, seen.now()))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);

@@ -30,10 +30,10 @@ record RetentionSteps(Dependencies dependencies, ClusterWriter writer, Ensemble 
     private void release(Step.ReleaseVolumes step) {
         boolean released = true;
         for (StatefulSet set : step.sets()) {
-            released &= writer.retainClaims(set);
+            released &= writer.retainPvcs(set);
         }
-        for (PersistentVolumeClaim claim : step.claims()) {
-            released &= writer.releaseClaim(claim);
+        for (PersistentVolumeClaim pvc : step.pvcs()) {
+            released &= writer.releasePvc(pvc);
         }
         if (released) {
             recordEvent(
@@ -55,7 +55,7 @@ record RetentionSteps(Dependencies dependencies, ClusterWriter writer, Ensemble 
             }
             dependencies
                     .backoff()
-                    .refusalsOf(resource)
+                    .rejectionsOf(resource)
                     .recordFinalizerDenial(dependencies.clock().instant());
             String message =
                     "Cannot add the finalizer %s, so the PVCs would be kept if the Ensemble were deleted: %s"
@@ -69,9 +69,9 @@ record RetentionSteps(Dependencies dependencies, ClusterWriter writer, Ensemble 
         for (Pod pod : step.pods()) {
             writer.deletePod(namespace, pod.getMetadata().getName(), pod.getMetadata().getUid());
         }
-        for (PersistentVolumeClaim claim : step.claims()) {
-            ObjectMeta metadata = claim.getMetadata();
-            if (writer.deleteClaim(namespace, metadata.getName(), metadata.getUid())) {
+        for (PersistentVolumeClaim pvc : step.pvcs()) {
+            ObjectMeta metadata = pvc.getMetadata();
+            if (writer.deletePvc(namespace, metadata.getName(), metadata.getUid())) {
                 recordEvent(
                         EventReason.VolumeDeleted,
                         "Deleted PVC %s: the Ensemble was deleted, and"

@@ -70,7 +70,7 @@ final class StepExecutor {
             case Step.ChangeVoters step -> done(leader.changeVoters(step));
             case Step.ChangeObservers step -> done(leader.changeObservers(step));
             case Step.RemoveClientPorts step -> done(leader.removeClientPorts(step));
-            case Step.HandOver step -> done(leader.handOver(step));
+            case Step.TransferLeadership step -> done(leader.transferLeadership(step));
             case Step.StartRebalance step -> done(new RebalanceSteps(execution).start(step));
             case Step.StopRebalance step -> done(new RebalanceSteps(execution).stop(step));
             case Step.Restart step -> done(restart(step));
@@ -91,11 +91,11 @@ final class StepExecutor {
 
     private Step restart(Step.Restart restart) {
         boolean evicts = restart.method() == Step.RestartMethod.EVICT;
-        String refusal =
+        String rejection =
                 evicts ? writer.evictPod(context.namespace(), restart.pod(), restart.uid()) : null;
         boolean done =
                 evicts
-                        ? refusal == null
+                        ? rejection == null
                         : writer.deletePod(context.namespace(), restart.pod(), restart.uid());
         LOG.atInfo()
                 .addKeyValue("namespace", context.namespace())
@@ -103,10 +103,10 @@ final class StepExecutor {
                 .addKeyValue("how", restart.method())
                 .addKeyValue("done", done)
                 .log(restart.reason());
-        if (refusal != null) {
-            return execution.waitAfterRefusal(
+        if (rejection != null) {
+            return execution.waitAfterRejection(
                     EventRecorder.EventReason.BudgetRefused,
-                    "Kubernetes refuses to evict %s now: %s".formatted(restart.pod(), refusal));
+                    "Kubernetes refuses to evict %s now: %s".formatted(restart.pod(), rejection));
         }
         if (done) {
             recordRestart(restart);
@@ -115,7 +115,7 @@ final class StepExecutor {
     }
 
     private void recordRestart(Step.Restart restart) {
-        execution.clearRefusal(EventRecorder.EventReason.BudgetRefused);
+        execution.clearRejection(EventRecorder.EventReason.BudgetRefused);
         execution
                 .dependencies()
                 .metrics()
@@ -135,7 +135,7 @@ final class StepExecutor {
     }
 
     private Step retryPods(Step.RetryPods retry) {
-        execution.refusals().recordPodRetry(execution.seen().now());
+        execution.rejections().recordPodRetry(execution.seen().now());
         writer.retryPods(statefulSet(retry.observers()), execution.seen().now().toString());
         return new Step.Wait(List.of(retry.reason()));
     }
@@ -147,17 +147,17 @@ final class StepExecutor {
     // Volumes.
 
     private Step growVolume(Step.GrowVolume grow) {
-        PersistentVolumeClaim claim = Objects.requireNonNull(snapshot.claims().get(grow.claim()));
-        String refusal = writer.growClaim(claim, grow.bytes());
-        VolumeKind kind = VolumeKind.of(grow.claim());
-        if (refusal != null) {
-            execution.refusals().recordGrowthRefusal(kind, execution.seen().now(), refusal);
-            return new Step.Wait(List.of(grow.claim() + " to grow: " + refusal));
+        PersistentVolumeClaim pvc = Objects.requireNonNull(snapshot.pvcs().get(grow.pvc()));
+        String rejection = writer.growPvc(pvc, grow.bytes());
+        VolumeKind kind = VolumeKind.of(grow.pvc());
+        if (rejection != null) {
+            execution.rejections().recordGrowthRejection(kind, execution.seen().now(), rejection);
+            return new Step.Wait(List.of(grow.pvc() + " to grow: " + rejection));
         }
         execution.recordEvent(
                 EventRecorder.EventReason.VolumeGrows,
                 "PVC %s now requests %s"
-                        .formatted(grow.claim(), context.spec().storage().sizes().get(kind)));
+                        .formatted(grow.pvc(), context.spec().storage().sizes().get(kind)));
         return grow;
     }
 
@@ -194,12 +194,12 @@ final class StepExecutor {
                 return new Step.Wait(List.of("the current state of " + replace.pod()));
             }
         }
-        for (Step.DeleteVolume claim : replace.claims()) {
-            if (writer.deleteClaim(context.namespace(), claim.claim(), claim.uid())) {
+        for (Step.DeleteVolume pvc : replace.pvcs()) {
+            if (writer.deletePvc(context.namespace(), pvc.pvc(), pvc.uid())) {
                 execution.recordEvent(
                         EventRecorder.EventReason.VolumesReplaced,
                         "Deleted PVC %s, so that %s gets a new one: %s"
-                                .formatted(claim.claim(), replace.pod(), replace.reason()));
+                                .formatted(pvc.pvc(), replace.pod(), replace.reason()));
             }
         }
         if (uid != null && !evicts) {
@@ -217,10 +217,10 @@ final class StepExecutor {
     }
 
     private Step deleteVolume(Step.DeleteVolume delete) {
-        if (writer.deleteClaim(context.namespace(), delete.claim(), delete.uid())) {
+        if (writer.deletePvc(context.namespace(), delete.pvc(), delete.uid())) {
             execution.recordEvent(
                     EventRecorder.EventReason.VolumeDeleted,
-                    "Deleted PVC %s: its member was removed, and".formatted(delete.claim())
+                    "Deleted PVC %s: its member was removed, and".formatted(delete.pvc())
                             + " spec.storage.retention.whenScaled is Delete");
         }
         return delete;

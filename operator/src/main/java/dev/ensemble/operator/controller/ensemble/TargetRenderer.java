@@ -11,10 +11,10 @@ import dev.ensemble.operator.kube.Migrations;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Cron;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
-import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.EnsembleObjects;
 import dev.ensemble.operator.resources.ExternalService;
 import dev.ensemble.operator.resources.InvalidSpecException;
+import dev.ensemble.operator.resources.PvcTemplate;
 import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.Service;
@@ -105,7 +105,7 @@ final class TargetRenderer {
                         ensembleId, snapshot.bootstrappedAt(resource), snapshot.lastRecovery()),
                 new RenderContext.VoterSet(
                         awaitsMigration() ? 1 : snapshot.recordedSize(name, spec.replicas()),
-                        ClaimTemplate.toApply(spec, snapshot.members())),
+                        PvcTemplate.toApply(spec, snapshot.members())),
                 new RenderContext.TlsState(
                         snapshot.tlsStage(name, spec, peerTls),
                         snapshot.hasPlaintextPods(),
@@ -182,7 +182,7 @@ final class TargetRenderer {
                                     Labels.ENSEMBLE_ID,
                                     HOW_TO_COPY));
         }
-        String original = originalOfCopiedClaims();
+        String original = originalOfCopiedPvcs();
         if (original != null) {
             return foreign(
                     recorded,
@@ -195,9 +195,9 @@ final class TargetRenderer {
     /// Members that started on copied PVCs would contact the original's members with the same
     /// identities. This operator may not be watching the original's namespace, so only the PVCs
     /// reveal a copy.
-    private @Nullable String originalOfCopiedClaims() {
+    private @Nullable String originalOfCopiedPvcs() {
         String self = resource.getMetadata().getNamespace() + "/" + name;
-        return snapshot.claims().values().stream()
+        return snapshot.pvcs().values().stream()
                 .map(each -> ClusterSnapshot.annotation(each, Labels.USED_BY))
                 .filter(each -> each != null && !each.equals(self))
                 .findFirst()

@@ -213,9 +213,9 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
     private String cut(Observation seen) {
         Ensemble ensemble = Objects.requireNonNull(seen.facts().ensemble());
         Audience audience = Audience.of(ensemble, ClusterSnapshot.recordedId(ensemble));
-        return switch (mirrors.cutMirror(Objects.requireNonNull(seen.root()), audience)) {
+        return switch (mirrors.cutOver(Objects.requireNonNull(seen.root()), audience)) {
             case RequestOutcome.Done _ -> "the cutover is done; the first member is starting";
-            case RequestOutcome.Refused(String why) -> "waiting to retry: " + why;
+            case RequestOutcome.Rejected(String why) -> "waiting to retry: " + why;
             case RequestOutcome.Unknown(String why) -> "the outcome is not known: " + why;
         };
     }

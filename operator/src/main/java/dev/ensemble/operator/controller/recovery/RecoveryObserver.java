@@ -41,17 +41,17 @@ record RecoveryObserver(Environment environment, EnsembleClient client) {
                 snapshot.lastRecovery(),
                 snapshot.restoreInProgress(),
                 ClusterSnapshot.annotation(snapshot.members(), Labels.RECOVERY),
-                snapshot.claims().values().stream().map(RecoveryObserver::claim).toList(),
+                snapshot.pvcs().values().stream().map(RecoveryObserver::pvc).toList(),
                 snapshot.pods().keySet(),
                 snapshot.isScaledToZero());
     }
 
-    private static RecoveryFacts.Claim claim(PersistentVolumeClaim claim) {
-        return new RecoveryFacts.Claim(
-                claim.getMetadata().getName(),
-                claim.isMarkedForDeletion(),
-                ClusterSnapshot.annotation(claim, Labels.RECOVERY),
-                ClusterSnapshot.annotation(claim, Labels.RESTORING));
+    private static RecoveryFacts.Pvc pvc(PersistentVolumeClaim pvc) {
+        return new RecoveryFacts.Pvc(
+                pvc.getMetadata().getName(),
+                pvc.isMarkedForDeletion(),
+                ClusterSnapshot.annotation(pvc, Labels.RECOVERY),
+                ClusterSnapshot.annotation(pvc, Labels.RESTORING));
     }
 
     /// Queries all voters that should exist about their data.
@@ -144,8 +144,8 @@ record RecoveryObserver(Environment environment, EnsembleClient client) {
     /// Returns why no node accepts the pod of the restore Job; null if that is not its problem.
     @Nullable String explainUnschedulable(
             RecoveryProgress.Step.RunJob step, JobState job, RenderContext context) {
-        String claim = step.source().claim();
-        if (claim == null || job.phase() == JobState.Phase.COMPLETE) {
+        String pvc = step.source().claim();
+        if (pvc == null || job.phase() == JobState.Phase.COMPLETE) {
             return null;
         }
         Pod pod =
@@ -154,11 +154,11 @@ record RecoveryObserver(Environment environment, EnsembleClient client) {
         if (pod == null || !JobPods.isUnschedulable(pod)) {
             return null;
         }
-        List<String> memberClaims =
+        List<String> memberPvcs =
                 context.spec().storage().volumes().keySet().stream()
                         .map(each -> each.claim(context.name(), step.ordinal()))
                         .toList();
         return new VolumeTopology(environment.reader(), context.namespace())
-                .explainUnschedulable(claim, memberClaims);
+                .explainUnschedulable(pvc, memberPvcs);
     }
 }

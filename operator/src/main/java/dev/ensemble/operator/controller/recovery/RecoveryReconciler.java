@@ -146,15 +146,14 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
         return switch (step) {
             case Step.Report(var status) -> status;
             case Step.RunJob job -> execute(runJob(job, progress, snapshot), progress, snapshot);
-            case Step.Annotate(var claims, var annotations, var status) -> {
-                for (String name : claims) {
+            case Step.Annotate(var pvcs, var annotations, var status) -> {
+                for (String name : pvcs) {
                     environment
                             .writer()
-                            .annotateClaim(
-                                    Objects.requireNonNull(snapshot.claims().get(name)),
-                                    annotations);
+                            .annotatePvc(
+                                    Objects.requireNonNull(snapshot.pvcs().get(name)), annotations);
                 }
-                if (!claims.isEmpty() && !annotations.containsKey(Labels.RESTORING)) {
+                if (!pvcs.isEmpty() && !annotations.containsKey(Labels.RESTORING)) {
                     ObjectMeta ensemble = progress.facts().ensemble().getMetadata();
                     LOG.atInfo()
                             .addKeyValue("namespace", ensemble.getNamespace())
@@ -186,7 +185,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
         } catch (InvalidSpecException e) {
             return progress.waiting(e.problem().toString());
         }
-        environment.writer().startJob(RestoreJob.claims(context, step.ordinal()), job);
+        environment.writer().startJob(RestoreJob.pvcs(context, step.ordinal()), job);
         JobState state = environment.reader().job(job);
         return progress.afterJob(state, observer.explainUnschedulable(step, state, context));
     }

@@ -21,8 +21,8 @@ import dev.ensemble.operator.kube.StatusPatch;
 import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.ZnodeClient;
+import dev.ensemble.operator.memberclient.ZnodeClient.TenantRequest;
 import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
-import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeClaim;
 import dev.ensemble.operator.plan.Readiness;
 import dev.ensemble.operator.plan.ZnodePlan;
 import dev.ensemble.operator.plan.ZnodePlan.Step;
@@ -91,7 +91,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
     ///
     /// @param secretName null until the Secret exists
     /// @param next time until the next reconciliation; null if it depends on how long the resource
-    ///     has been waiting
+    ///   has been waiting
     private record Outcome(
             ZnodeReason reason,
             String message,
@@ -269,8 +269,9 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         if (leader == null) {
             return waiting(ZnodeReason.NoLeader, why + "; revoking the access needs a leader");
         }
-        ZnodeClaim claim = new ZnodeClaims(plan.resource(), plan.ensemble()).revocation();
-        ZnodeAnswer answer = znodes.claimZnode(leader.root(), leader.audience(), claim);
+        TenantRequest registration =
+                new TenantRequests(plan.resource(), plan.ensemble()).revocation();
+        ZnodeAnswer answer = znodes.registerTenant(leader.root(), leader.audience(), registration);
         return answer instanceof ZnodeAnswer.Done
                 ? execute(ZnodePlan.revoked(why), plan, null)
                 : outcome(answer, plan.ensemble());
@@ -285,8 +286,9 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         Password kept = spec(resource).usesPassword() ? Password.in(secret) : null;
         Password password = step.newPassword() ? newPassword(resource) : kept;
         Instant overlapEnd = step.overlapEnd();
-        ZnodeClaim claim = new ZnodeClaims(resource, ensemble).grant(password, overlapEnd != null);
-        ZnodeAnswer answer = znodes.claimZnode(leader.root(), leader.audience(), claim);
+        TenantRequest registration =
+                new TenantRequests(resource, ensemble).grant(password, overlapEnd != null);
+        ZnodeAnswer answer = znodes.registerTenant(leader.root(), leader.audience(), registration);
         if (!(answer instanceof ZnodeAnswer.Done)) {
             return outcome(answer, ensemble);
         }
@@ -390,7 +392,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                         leader.root(), leader.audience(), path(resource), owner(resource));
         return switch (answer) {
             // A path that belongs to another owner was never this resource's.
-            case ZnodeAnswer.Done _, ZnodeAnswer.Refused _ -> null;
+            case ZnodeAnswer.Done _, ZnodeAnswer.Rejected _ -> null;
             case ZnodeAnswer.Unfinished _ ->
                     new Outcome(ZnodeReason.Deleting, "the data is being deleted", null, NEXT_PART);
             case ZnodeAnswer.Unsupported _, ZnodeAnswer.Unavailable _ -> outcome(answer, ensemble);
@@ -430,7 +432,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                             "the ACLs of existing znodes are adapted to a change of identities",
                             null,
                             NEXT_PART);
-            case ZnodeAnswer.Refused(String why) -> waiting(ZnodeReason.PathNotAvailable, why);
+            case ZnodeAnswer.Rejected(String why) -> waiting(ZnodeReason.PathNotAvailable, why);
             case ZnodeAnswer.Unsupported _ ->
                     waiting(
                             ZnodeReason.ServerTooOld,

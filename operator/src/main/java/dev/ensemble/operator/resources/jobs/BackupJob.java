@@ -45,7 +45,7 @@ public final class BackupJob {
     /// Name of the container whose termination message is the report on the backup.
     public static final String BACKUP_CONTAINER = "backup";
 
-    private static final String WORK_FOLDER = "/work";
+    private static final String WORK_DIRECTORY = "/work";
     static final String TERMINATION_LOG = "/dev/termination-log";
     private static final int HOURS_PER_DAY = 24;
     private static final int RETRIES = 2;
@@ -63,7 +63,7 @@ public final class BackupJob {
     ///
     /// @param context the ensemble to back up
     /// @throws InvalidSpecException if resources or tolerations in the spec of the ensemble are
-    ///     invalid in a pod
+    ///   invalid in a pod
     public static Job of(EnsembleBackup backup, EnsembleBackupSpec spec, RenderContext context)
             throws InvalidSpecException {
         String name = backup.getMetadata().getName();
@@ -101,13 +101,13 @@ public final class BackupJob {
                                                                 SECRET_CONTAINER,
                                                                 List.of(
                                                                         "backup-secret",
-                                                                        WORK_FOLDER + "/secret",
+                                                                        WORK_DIRECTORY + "/secret",
                                                                         "--report",
                                                                         TERMINATION_LOG),
                                                                 List.of(
                                                                         mount(
                                                                                 "work",
-                                                                                WORK_FOLDER))))
+                                                                                WORK_DIRECTORY))))
                                                 .withContainers(
                                                         container(
                                                                 context,
@@ -158,8 +158,8 @@ public final class BackupJob {
     }
 
     private static BackupStorage storage(EnsembleBackupSpec spec) {
-        EnsembleBackupSpec.Claim claim = spec.destination().claim();
-        return BackupStorage.of(claim == null ? null : claim.name(), spec.destination().s3());
+        EnsembleBackupSpec.Claim pvc = spec.destination().claim();
+        return BackupStorage.of(pvc == null ? null : pvc.name(), spec.destination().s3());
     }
 
     /// Returns the arguments of the backup command. They name all members, because the one that
@@ -191,11 +191,11 @@ public final class BackupJob {
                                 "--from",
                                 String.join(",", roots),
                                 "--secret-file",
-                                WORK_FOLDER + "/secret",
+                                WORK_DIRECTORY + "/secret",
                                 "--patience",
                                 MEMBER_WAIT_SECONDS,
                                 "--scratch",
-                                WORK_FOLDER,
+                                WORK_DIRECTORY,
                                 "--report",
                                 TERMINATION_LOG));
         arguments.addAll(storage(spec).options());
@@ -244,7 +244,7 @@ public final class BackupJob {
 
     private static List<VolumeMount> mounts(BackupStorage storage) {
         List<VolumeMount> mounts =
-                new ArrayList<>(List.of(mount("work", WORK_FOLDER), mount("tmp", "/tmp")));
+                new ArrayList<>(List.of(mount("work", WORK_DIRECTORY), mount("tmp", "/tmp")));
         mounts.addAll(storage.mounts());
         return mounts;
     }

@@ -22,26 +22,26 @@ import java.util.List;
 /// @param options storage options for the server's commands
 record BackupStorage(
         List<Volume> volumes, List<VolumeMount> mounts, String root, List<String> options) {
-    private static final String CLAIM = "/backup";
+    private static final String PVC = "/backup";
     private static final String CREDENTIALS = "/credentials";
     private static final int READABLE_BY_GROUP = 0440;
 
     /// Returns access to the PVC or the bucket; the CRD ensures that exactly one is given.
-    static BackupStorage of(@Nullable String claim, @Nullable S3Bucket bucket) {
-        return bucket == null ? of(claim) : of(bucket);
+    static BackupStorage of(@Nullable String pvc, @Nullable S3Bucket bucket) {
+        return bucket == null ? of(pvc) : of(bucket);
     }
 
-    private static BackupStorage of(@Nullable String claim) {
+    private static BackupStorage of(@Nullable String pvc) {
         return new BackupStorage(
                 List.of(
                         new VolumeBuilder()
                                 .withName("backups")
                                 .withNewPersistentVolumeClaim()
-                                .withClaimName(claim)
+                                .withClaimName(pvc)
                                 .endPersistentVolumeClaim()
                                 .build()),
-                List.of(new VolumeMountBuilder().withName("backups").withMountPath(CLAIM).build()),
-                CLAIM,
+                List.of(new VolumeMountBuilder().withName("backups").withMountPath(PVC).build()),
+                PVC,
                 List.of());
     }
 

@@ -44,8 +44,8 @@ public final class RestoreJob {
     private RestoreJob() {}
 
     /// Returns the PVCs of a member, exactly as the StatefulSet would create them.
-    public static List<PersistentVolumeClaim> claims(RenderContext context, int ordinal) {
-        return StatefulSets.claimTemplates(context).stream()
+    public static List<PersistentVolumeClaim> pvcs(RenderContext context, int ordinal) {
+        return StatefulSets.pvcTemplates(context).stream()
                 .map(each ->
                         new PersistentVolumeClaimBuilder(each)
                                 .editMetadata()
@@ -101,11 +101,11 @@ public final class RestoreJob {
 
     /// The whole volume is read-only, not only its mount. Otherwise kubelet would change the files'
     /// group to that of this pod.
-    static Volume readOnlyVolume(String name, String claim) {
+    static Volume readOnlyVolume(String name, String pvc) {
         return new VolumeBuilder()
                 .withName(name)
                 .withNewPersistentVolumeClaim()
-                .withClaimName(claim)
+                .withClaimName(pvc)
                 .withReadOnly(true)
                 .endPersistentVolumeClaim()
                 .build();

@@ -41,14 +41,17 @@ public final class ZooKeeperImportJob {
 
     /// The data of one server, as the server's commands access it in a pod.
     ///
-    /// @param folders the argument `DIR`
+    /// @param directories the argument `DIR`
     /// @param options options for a bucket
     private record Data(
-            String folders, List<String> options, List<VolumeMount> mounts, List<Volume> volumes) {}
+            String directories,
+            List<String> options,
+            List<VolumeMount> mounts,
+            List<Volume> volumes) {}
 
     /// Returns the Job whose termination message reports how recent a server's data is.
     ///
-    /// @param index position of the server in `claims` or `folders` of `fromZooKeeper`
+    /// @param index position of the server in `claims` or `directories` of `fromZooKeeper`
     /// @throws InvalidSpecException if resources or tolerations in the spec are invalid in a pod
     public static Job inspection(
             RenderContext context, EnsembleSpec.FromZooKeeper source, int index)
@@ -59,7 +62,7 @@ public final class ZooKeeperImportJob {
                         List.of(
                                 "inspect",
                                 "zookeeper",
-                                data.folders(),
+                                data.directories(),
                                 "--report",
                                 BackupJob.TERMINATION_LOG));
         arguments.addAll(data.options());
@@ -94,7 +97,7 @@ public final class ZooKeeperImportJob {
                         List.of(
                                 "import",
                                 "zookeeper",
-                                data.folders(),
+                                data.directories(),
                                 "--config",
                                 "/etc/ensemble/" + MemberConfigMap.ZOO_CFG,
                                 "--myid",
@@ -119,18 +122,18 @@ public final class ZooKeeperImportJob {
     private static Data data(EnsembleSpec.FromZooKeeper source, int index) {
         S3Bucket bucket = source.s3();
         if (bucket == null) {
-            EnsembleSpec.ZooKeeperClaim claim =
+            EnsembleSpec.ZooKeeperClaim pvc =
                     Objects.requireNonNull(source.claims(), "checked before").get(index);
-            return new Data(folders(claim), List.of(), mounts(claim), volumes(claim));
+            return new Data(directories(pvc), List.of(), mounts(pvc), volumes(pvc));
         }
-        EnsembleSpec.ZooKeeperFolder folder =
+        EnsembleSpec.ZooKeeperFolder directory =
                 Objects.requireNonNull(source.folders(), "checked before").get(index);
         BackupStorage storage = BackupStorage.of(bucket);
-        String data = storage.locate(bucket.file(folder.path()));
+        String data = storage.locate(bucket.file(directory.path()));
         return new Data(
-                folder.logPath() == null
+                directory.logPath() == null
                         ? data
-                        : data + ":" + storage.locate(bucket.file(folder.logPath())),
+                        : data + ":" + storage.locate(bucket.file(directory.logPath())),
                 storage.options(),
                 storage.mounts(),
                 storage.volumes());
@@ -154,19 +157,19 @@ public final class ZooKeeperImportJob {
                 .build();
     }
 
-    private static boolean hasLogClaim(EnsembleSpec.ZooKeeperClaim server) {
+    private static boolean hasLogPvc(EnsembleSpec.ZooKeeperClaim server) {
         return server.logClaim() != null && !server.logClaim().equals(server.name());
     }
 
     /// Returns the argument `DIR` of the server's commands.
-    private static String folders(EnsembleSpec.ZooKeeperClaim server) {
-        String data = folder(DATA, server.path());
+    private static String directories(EnsembleSpec.ZooKeeperClaim server) {
+        String data = directory(DATA, server.path());
         return server.logClaim() == null && server.logPath() == null
                 ? data
-                : data + ":" + folder(hasLogClaim(server) ? LOG : DATA, server.logPath());
+                : data + ":" + directory(hasLogPvc(server) ? LOG : DATA, server.logPath());
     }
 
-    private static String folder(String volume, @Nullable String path) {
+    private static String directory(String volume, @Nullable String path) {
         return path == null ? "/" + volume : "/" + volume + "/" + path;
     }
 
@@ -176,7 +179,7 @@ public final class ZooKeeperImportJob {
 
     private static List<Volume> volumes(EnsembleSpec.ZooKeeperClaim server) {
         Volume data = RestoreJob.readOnlyVolume(DATA, server.name());
-        return hasLogClaim(server)
+        return hasLogPvc(server)
                 ? List.of(
                         data,
                         RestoreJob.readOnlyVolume(LOG, Objects.requireNonNull(server.logClaim())))

@@ -80,7 +80,7 @@ final class BackupReconcilerTest {
         private int size = 3;
         private int observers;
         private long outOfSyncMillis;
-        private @Nullable String refusal;
+        private @Nullable String rejection;
 
         @Override
         public Map<Integer, StatusAnswer> askStatus(Map<Integer, URI> members) {
@@ -99,8 +99,8 @@ final class BackupReconcilerTest {
         public RequestOutcome permitBackup(
                 URI member, Audience audience, String sha256, int seconds) {
             permits.add(member.getPort() + " " + audience.ensembleId() + " " + sha256);
-            String why = refusal;
-            return why == null ? new RequestOutcome.Done() : new RequestOutcome.Refused(why);
+            String why = rejection;
+            return why == null ? new RequestOutcome.Done() : new RequestOutcome.Rejected(why);
         }
     }
 
@@ -109,8 +109,8 @@ final class BackupReconcilerTest {
         new EnsembleFixture(client).create(size);
     }
 
-    private void createBackupClaim() {
-        new EnsembleFixture(client).createClaim("backups", Map.of());
+    private void createBackupPvc() {
+        new EnsembleFixture(client).createPvc("backups", Map.of());
     }
 
     /// Returns the reason in the status after one reconciliation.
@@ -198,7 +198,7 @@ final class BackupReconcilerTest {
         assertEquals("EnsembleMissing", reconcile());
         createEnsemble(3);
         assertEquals("ClaimMissing", reconcile());
-        createBackupClaim();
+        createBackupPvc();
         assertEquals("PodStarting", reconcile());
         PodSpec pod = job().getSpec().getTemplate().getSpec();
         assertEquals("Never", pod.getRestartPolicy());
@@ -220,9 +220,9 @@ final class BackupReconcilerTest {
         assertEquals("Taking", reconcile());
         assertEquals("orders-1 serves the backup", message(), "not the leader, orders-2");
         assertEquals(List.of("2 id " + HASH), fakeMembers.permits);
-        fakeMembers.refusal = "this member leads";
+        fakeMembers.rejection = "this member leads";
         assertEquals("NoMember", reconcile());
-        fakeMembers.refusal = null;
+        fakeMembers.rejection = null;
 
         endJob("Complete");
         pod(
@@ -382,7 +382,7 @@ final class BackupReconcilerTest {
     @Test
     void failedJobIsReportedWithItsCause() {
         createEnsemble(3);
-        createBackupClaim();
+        createBackupPvc();
         reconcile();
         pod(HASH, "no backup: No space left on device");
         endJob("Failed");
@@ -402,7 +402,7 @@ final class BackupReconcilerTest {
     @Test
     void backupThatTakesTooLongIsReportedWithItsCause() {
         createEnsemble(3);
-        createBackupClaim();
+        createBackupPvc();
         reconcile();
         Job job = job();
         job.setStatus(
@@ -422,7 +422,7 @@ final class BackupReconcilerTest {
     @Test
     void onlyFollowersInSyncServeBackups() {
         createEnsemble(3);
-        createBackupClaim();
+        createBackupPvc();
         reconcile();
         pod(HASH, null);
         fakeMembers.outOfSyncMillis = 500;
@@ -434,7 +434,7 @@ final class BackupReconcilerTest {
     @Test
     void singleMemberServesABackup() {
         createEnsemble(1);
-        createBackupClaim();
+        createBackupPvc();
         reconcile();
         pod(HASH, null);
         assertEquals("Taking", reconcile());
@@ -459,7 +459,7 @@ final class BackupReconcilerTest {
                                 .endSpec()
                                 .build())
                 .create();
-        createBackupClaim();
+        createBackupPvc();
         reconcile();
         String addresses =
                 job().getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs().get(3);
@@ -477,8 +477,8 @@ final class BackupReconcilerTest {
     @Test
     void requestsAreForTheIdInTheStatus() {
         createEnsemble(3);
-        new EnsembleFixture(client).annotateClaims(Labels.ENSEMBLE_ID, "of-another-ensemble");
-        createBackupClaim();
+        new EnsembleFixture(client).annotatePvcs(Labels.ENSEMBLE_ID, "of-another-ensemble");
+        createBackupPvc();
         reconcile();
         pod(HASH, null);
         assertEquals("Taking", reconcile());

@@ -39,7 +39,7 @@ final class BusyApiServerTest {
 
     /// More rejections than the Kubernetes client retries in one reconciliation, and more than the
     /// operator tolerates before `Ready` reports them.
-    private static final int REFUSALS = 30;
+    private static final int REJECTIONS = 30;
 
     private final InMemoryApiServer api =
             new InMemoryApiServer(new StatefulSetController((_, _) -> "127.0.0.1")::control);
@@ -120,10 +120,10 @@ final class BusyApiServerTest {
         }
     }
 
-    private void refuseRequests(int number) {
-        int before = api.refusals();
+    private void rejectRequests(int number) {
+        int before = api.rejections();
         api.busy(true);
-        await("refusals", () -> api.refusals() >= before + number);
+        await("refusals", () -> api.rejections() >= before + number);
         api.busy(false);
     }
 
@@ -135,7 +135,7 @@ final class BusyApiServerTest {
         String pod = uid();
         api.busy(true);
         apply("60");
-        refuseRequests(REFUSALS);
+        rejectRequests(REJECTIONS);
         await("the change", () -> zooCfg().contains("maxClientCnxns=60\n"));
         await("Ready", () -> ready().equals("True AllMembersReady"));
         assertEquals(pod, uid(), "no member restarts");
@@ -153,7 +153,7 @@ final class BusyApiServerTest {
         apply("50");
         api.busy(true);
         Thread started = Thread.ofPlatform().start(this::start);
-        refuseRequests(3); // Informers retry with a growing backoff.
+        rejectRequests(3); // Informers retry with a growing backoff.
         await("Ready", () -> ready().equals("True AllMembersReady"));
         assertTrue(started.isAlive() || operator.getRuntimeInfo().isStarted());
     }

@@ -82,11 +82,11 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
     }
 
     @Test
-    void ownAuthoritySignsACertificateForEachMember() {
+    void ownCaSignsACertificateForEachMember() {
         create("tls: {peer: {}, client: {}}");
         await("the StatefulSet", () -> statefulSet() != null);
-        Secret authority = Objects.requireNonNull(secret(NAME + "-authority"));
-        assertEquals(Set.of("current.crt", "current.key", "seed"), authority.getData().keySet());
+        Secret ca = Objects.requireNonNull(secret(NAME + "-authority"));
+        assertEquals(Set.of("current.crt", "current.key", "seed"), ca.getData().keySet());
         Secret keys = Objects.requireNonNull(secret(NAME + "-tls"));
         assertEquals(
                 Set.of(

@@ -45,7 +45,7 @@ public final class EnsembleFixture {
         client.resource(ensemble).create();
         for (int i = 0; i < size; i++) {
             createPod(i);
-            createClaim(Labels.claim(NAME, i), Labels.all(NAME));
+            createPvc(Labels.claim(NAME, i), Labels.all(NAME));
         }
     }
 
@@ -65,7 +65,7 @@ public final class EnsembleFixture {
                 .create();
     }
 
-    public void createClaim(String name, Map<String, String> labels) {
+    public void createPvc(String name, Map<String, String> labels) {
         client.resource(
                         new PersistentVolumeClaimBuilder()
                                 .withNewMetadata()
@@ -83,7 +83,7 @@ public final class EnsembleFixture {
     }
 
     /// Returns the members' PVCs.
-    List<PersistentVolumeClaim> claims() {
+    List<PersistentVolumeClaim> pvcs() {
         return client.persistentVolumeClaims()
                 .inNamespace(NAMESPACE)
                 .withLabels(Labels.selector(NAME))
@@ -92,14 +92,14 @@ public final class EnsembleFixture {
     }
 
     /// Returns the value of an annotation on each PVC; empty where it is missing.
-    public List<String> claimAnnotations(String annotation) {
-        return claims().stream()
+    public List<String> pvcAnnotations(String annotation) {
+        return pvcs().stream()
                 .map(each -> each.getMetadata().getAnnotations().getOrDefault(annotation, ""))
                 .toList();
     }
 
-    public void annotateClaims(String annotation, String value) {
-        claims().forEach(each -> {
+    public void annotatePvcs(String annotation, String value) {
+        pvcs().forEach(each -> {
             each.getMetadata().getAnnotations().put(annotation, value);
             client.resource(each).update();
         });

@@ -80,7 +80,7 @@ final class EnsembleMigrationTest extends OperatorOnMockServer {
 
         members.voters(1);
         members.silent(false);
-        await("the record", () -> annotation(claim(0), Labels.BOOTSTRAPPED) != null);
+        await("the record", () -> annotation(pvc(0), Labels.BOOTSTRAPPED) != null);
         await("the others", () -> replicas() == 3);
         assertEquals("serve", arguments().getFirst());
         assertEquals(pod, Objects.requireNonNull(pod(0)).getMetadata().getUid(), "no restart");

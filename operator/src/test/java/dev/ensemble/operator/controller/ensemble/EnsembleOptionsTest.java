@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 /// Optional features of an `Ensemble`, from the spec to the objects on a mock API server.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleOptionsTest extends OperatorOnMockServer {
-    private PersistentVolumeClaim existingClaim(int ordinal) {
-        return Objects.requireNonNull(claim(ordinal));
+    private PersistentVolumeClaim existingPvc(int ordinal) {
+        return Objects.requireNonNull(pvc(ordinal));
     }
 
     @Test
@@ -39,7 +39,7 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
         members.outOfSync(3, true);
         members.awaitLooks();
         retryOnConflict(() ->
-                client.resource(existingClaim(1))
+                client.resource(existingPvc(1))
                         .edit(it ->
                                 new PersistentVolumeClaimBuilder(it)
                                         .editMetadata()
@@ -49,12 +49,12 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
         client.resource(Objects.requireNonNull(pod(1))).delete();
         await("the condition", () -> condition("StorageHealthy").equals("False VolumesReplacing"));
         members.awaitLooks();
-        assertNotNull(claim(1));
+        assertNotNull(pvc(1));
         members.outOfSync(3, false);
         await("the event", () -> events().contains("VolumesReplaced"));
-        assertNull(claim(1));
-        assertNotNull(claim(0));
-        assertNotNull(claim(2));
+        assertNull(pvc(1));
+        assertNotNull(pvc(0));
+        assertNotNull(pvc(2));
     }
 
     @Test
@@ -80,18 +80,18 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
     }
 
     @Test
-    void existingClaimsInheritMetadataWithoutANewTemplate() {
+    void existingPvcsInheritMetadataWithoutANewTemplate() {
         createAndAwaitReady("{}");
         var templates = Objects.requireNonNull(statefulSet()).getSpec().getVolumeClaimTemplates();
         edit("{inheritedMetadata: {labels: {cost: shop}}, update: {strategy: Manual}}");
         await(
                 "the label",
-                () -> "shop".equals(existingClaim(2).getMetadata().getLabels().get("cost")));
+                () -> "shop".equals(existingPvc(2).getMetadata().getLabels().get("cost")));
         assertEquals(
                 templates,
                 Objects.requireNonNull(statefulSet()).getSpec().getVolumeClaimTemplates());
         edit("{}");
-        await("its removal", () -> existingClaim(2).getMetadata().getLabels().get("cost") == null);
+        await("its removal", () -> existingPvc(2).getMetadata().getLabels().get("cost") == null);
     }
 
     @Test
@@ -167,14 +167,14 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
     }
 
     @Test
-    void ephemeralEnsembleBecomesReadyWithoutClaims() {
+    void ephemeralEnsembleBecomesReadyWithoutPvcs() {
         createAndAwaitReady("storage: {type: Ephemeral}");
-        assertNull(claim(0));
+        assertNull(pvc(0));
     }
 
     @Test
-    void ephemeralEnsembleDoesNotTakeTheIdentityOfRetainedClaims() {
-        new EnsembleFixture(client).createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
+    void ephemeralEnsembleDoesNotTakeTheIdentityOfRetainedPvcs() {
+        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         create("storage: {type: Ephemeral}");
         await("the condition", () -> condition("SpecValid").equals("False Invalid"));
         assertNull(statefulSet());

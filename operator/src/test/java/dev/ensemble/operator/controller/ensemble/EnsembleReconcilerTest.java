@@ -55,7 +55,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         edit("replicas: 3\nconfig: {maxClientCnxns: '-5'}");
         await("the spec's refusal", () -> condition("SpecValid").equals("False Invalid"));
         assertFalse(zooCfg().contains("maxClientCnxns"));
-        members.refuseConfig("maxClientCnxns=5 is invalid: it must be at least 10");
+        members.rejectConfig("maxClientCnxns=5 is invalid: it must be at least 10");
         edit("replicas: 3\nconfig: {maxClientCnxns: '5'}");
         await("the refusal", () -> condition("UpToDate").equals("False ConfigNotLoaded"));
         assertTrue(zooCfg().contains("maxClientCnxns=5\n"));
@@ -63,7 +63,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         assertEquals("False NotUpToDate", condition("Ready"));
         edit("replicas: 3\nconfig: {maxClientCnxns: '100'}");
         await("the corrected file", () -> zooCfg().contains("maxClientCnxns=100\n"));
-        members.refuseConfig(null);
+        members.rejectConfig(null);
         await("all to have it", () -> condition("UpToDate").equals("True AllCurrent"));
         await("the event", () -> events().contains("ConfigLoaded"));
         assertEquals(revision, revision(), "no template has changed");
@@ -133,11 +133,10 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         assertEquals("orders-0", Objects.requireNonNull(status.leader()).member());
         assertNotNull(status.bootstrapped());
         await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
-        await("the record on the volumes", () -> annotation(claim(2), Labels.BOOTSTRAPPED) != null);
-        assertEquals(status.ensembleId(), annotation(claim(2), Labels.ENSEMBLE_ID));
+        await("the record on the volumes", () -> annotation(pvc(2), Labels.BOOTSTRAPPED) != null);
+        assertEquals(status.ensembleId(), annotation(pvc(2), Labels.ENSEMBLE_ID));
         assertEquals(
-                "Prune=false,Delete=false",
-                annotation(claim(2), "argocd.argoproj.io/sync-options"));
+                "Prune=false,Delete=false", annotation(pvc(2), "argocd.argoproj.io/sync-options"));
         assertTrue(events().containsAll(List.of("Applied", "Bootstrapped", "Ready")));
     }
 
@@ -216,10 +215,10 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
 
     /// On its own, the StatefulSet controller waits up to 15 minutes before it retries.
     @Test
-    void podsRefusedByAQuotaAreTriedAgain() {
+    void podsRejectedByAQuotaAreTriedAgain() {
         create("replicas: 3");
         await("the StatefulSet", () -> statefulSet() != null);
-        String refusal =
+        String rejection =
                 "create Pod orders-0 in StatefulSet orders failed error: pods \"orders-0\" is"
                         + " forbidden: exceeded quota: small";
         StatefulSet set = Objects.requireNonNull(statefulSet());
@@ -237,7 +236,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
                                 .withUid(set.getMetadata().getUid())
                                 .endInvolvedObject()
                                 .withReason("FailedCreate")
-                                .withMessage(refusal)
+                                .withMessage(rejection)
                                 .withLastTimestamp("2026-01-01T00:00:00Z")
                                 .endItem()
                                 .build())

@@ -36,7 +36,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
     void noMemberRunsDuringARestore() throws InterruptedException {
         createAndAwaitReady("update: {minReadySeconds: 0}");
         String decision = "29990131T120000Z.1234,1,0x0";
-        annotateClaims(Map.of(Labels.RESTORING, decision));
+        annotatePvcs(Map.of(Labels.RESTORING, decision));
         await("none to run", () -> replicas() == 0);
         await("the reason", () -> condition("Ready").equals("False RestoringInPlace"));
         client.resource(
@@ -54,7 +54,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         members.awaitLooks();
         members.awaitLooks();
         assertNotNull(restoreJob(), "its result is not recorded yet");
-        annotateClaims(Map.of(Labels.RESTORING, "", Labels.RECOVERY, decision));
+        annotatePvcs(Map.of(Labels.RESTORING, "", Labels.RECOVERY, decision));
         await("all to run", () -> replicas() == 3);
         await("the source", () -> condition("DataSourceMatches").equals("True Recovered"));
         await("the deletion of the Job", () -> restoreJob() == null);
@@ -70,13 +70,13 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
                         .subList(6, 8));
     }
 
-    private void annotateClaims(Map<String, String> annotations) {
+    private void annotatePvcs(Map<String, String> annotations) {
         for (int i = 0; i < 3; i++) {
-            String claim = Labels.claim(NAME, i);
+            String pvc = Labels.claim(NAME, i);
             retryOnConflict(() ->
                     client.persistentVolumeClaims()
                             .inNamespace(NAMESPACE)
-                            .withName(claim)
+                            .withName(pvc)
                             .edit(it -> {
                                 it.getMetadata().getAnnotations().putAll(annotations);
                                 return it;
@@ -138,7 +138,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         endRestoreJob("Complete");
         await("the members", () -> statefulSet() != null);
         String formed =
-                Objects.requireNonNull(claim(0))
+                Objects.requireNonNull(pvc(0))
                         .getMetadata()
                         .getAnnotations()
                         .get(Labels.BOOTSTRAPPED);
@@ -175,7 +175,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         endRestoreJob("Complete");
         await("the members", () -> statefulSet() != null);
         for (VolumeKind kind : VolumeKind.values()) {
-            assertNotNull(annotation(claim(kind, 0), Labels.BOOTSTRAPPED), kind.field());
+            assertNotNull(annotation(pvc(kind, 0), Labels.BOOTSTRAPPED), kind.field());
         }
     }
 
@@ -211,7 +211,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
     @Test
     void newEnsembleStartsFromACopiedVolumeOnceNoPodUsesIt() {
         // The copy has the labels and annotations of its original.
-        new EnsembleFixture(client).createClaim("copy", Labels.all(NAME));
+        new EnsembleFixture(client).createPvc("copy", Labels.all(NAME));
         Pod writer =
                 new PodBuilder()
                         .withNewMetadata()
@@ -254,20 +254,20 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
 
     /// The operator does not see the original, as when it watches only some namespaces.
     @Test
-    void noMemberStartsOnCopiesOfTheClaimsOfAnotherEnsemble() {
+    void noMemberStartsOnCopiesOfThePvcsOfAnotherEnsemble() {
         var copies = new EnsembleFixture(client);
-        copies.createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
-        copies.annotateClaims(Labels.USED_BY, "production/orders");
+        copies.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
+        copies.annotatePvcs(Labels.USED_BY, "production/orders");
         create("replicas: 1");
         await("the refusal", () -> condition("Ready").equals("False ForeignData"));
         assertNull(statefulSet());
 
-        copies.claims()
+        copies.pvcs()
                 .forEach(each -> {
                     each.getMetadata().getAnnotations().remove(Labels.USED_BY);
                     client.resource(each).update();
                 });
-        await("the record", () -> "shop/orders".equals(annotation(claim(0), Labels.USED_BY)));
+        await("the record", () -> "shop/orders".equals(annotation(pvc(0), Labels.USED_BY)));
     }
 
     @Test
@@ -283,8 +283,8 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
     @Test
     void retainedVolumesAreReusedWithoutANewFormation() {
         createAndAwaitReady("replicas: 3");
-        await("the record", () -> annotation(claim(0), Labels.BOOTSTRAPPED) != null);
-        String id = annotation(claim(0), Labels.ENSEMBLE_ID);
+        await("the record", () -> annotation(pvc(0), Labels.BOOTSTRAPPED) != null);
+        String id = annotation(pvc(0), Labels.ENSEMBLE_ID);
         deleteAllButTheVolumes();
         create("replicas: 3");
         await("the StatefulSet", () -> statefulSet() != null);
@@ -303,7 +303,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
             })
     void bootstrapOverRetainedVolumesIsReportedAsIgnored(String bootstrap) {
         var retained = new EnsembleFixture(client);
-        retained.createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
+        retained.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         create(bootstrap);
         await("the source", () -> condition("DataSourceMatches").equals("False BootstrapIgnored"));
         assertTrue(events().contains("BootstrapIgnored"), events()::toString);
@@ -313,7 +313,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
 
     /// Anyone who may edit PVCs could otherwise have requests signed for another ensemble.
     @Test
-    void idOfAnotherEnsembleIsRefused() {
+    void idOfAnotherEnsembleIsRejected() {
         createAndAwaitReady("replicas: 3");
         String id = Objects.requireNonNull(Objects.requireNonNull(status()).ensembleId());
         Ensemble other = new Ensemble();
@@ -321,12 +321,12 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         other.getMetadata().setNamespace("elsewhere");
         other.setSpec(spec("paused: true"));
         String foreign = client.resource(other).create().getMetadata().getUid();
-        annotateClaims(Map.of(Labels.ENSEMBLE_ID, foreign));
+        annotatePvcs(Map.of(Labels.ENSEMBLE_ID, foreign));
         await("the refusal", () -> condition("Ready").equals("False ForeignData"));
         assertEquals(id, Objects.requireNonNull(status()).ensembleId());
         assertTrue(zooCfg().contains("ensembleId=" + id), zooCfg());
 
-        annotateClaims(Map.of(Labels.ENSEMBLE_ID, id));
+        annotatePvcs(Map.of(Labels.ENSEMBLE_ID, id));
         await("Ready", () -> condition("Ready").startsWith("True"));
     }
 
@@ -334,7 +334,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
     @Test
     void volumeLayoutOfExistingDataCannotChange() {
         createAndAwaitReady("replicas: 3");
-        await("the record", () -> annotation(claim(0), Labels.BOOTSTRAPPED) != null);
+        await("the record", () -> annotation(pvc(0), Labels.BOOTSTRAPPED) != null);
         String revision = revision(statefulSet());
         patchSpec("{replicas: 3, storage: {snapshots: {size: 1Gi}}}"); // The mock ignores CEL.
         await("the refusal", () -> condition("SpecValid").equals("False Invalid"));

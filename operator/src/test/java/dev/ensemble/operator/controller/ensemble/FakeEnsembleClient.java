@@ -32,7 +32,7 @@ final class FakeEnsembleClient implements EnsembleClient {
     private int voters = 3;
     private Supplier<String> configText = () -> "";
     private @Nullable String hashInForce;
-    private @Nullable String refusal;
+    private @Nullable String rejection;
     private MemberStatus.Rebalance rebalance = NO_REBALANCE;
     private int rebalancings;
 
@@ -44,9 +44,9 @@ final class FakeEnsembleClient implements EnsembleClient {
     /// Keeps the active configuration and rejects later ones.
     ///
     /// @param why reason that members report; null to load new configurations again
-    synchronized void refuseConfig(@Nullable String why) {
+    synchronized void rejectConfig(@Nullable String why) {
         hashInForce = why == null ? null : hash();
-        refusal = why;
+        rejection = why;
     }
 
     private String hash() {
@@ -104,12 +104,12 @@ final class FakeEnsembleClient implements EnsembleClient {
 
     @Override
     public RequestOutcome changeMembers(URI leader, Audience audience, MembershipChange change) {
-        return new RequestOutcome.Refused("not in this test");
+        return new RequestOutcome.Rejected("not in this test");
     }
 
     @Override
-    public RequestOutcome handOver(URI leader, Audience audience, int to) {
-        return new RequestOutcome.Refused("not in this test");
+    public RequestOutcome transferLeadership(URI leader, Audience audience, int to) {
+        return new RequestOutcome.Rejected("not in this test");
     }
 
     @Override
@@ -157,7 +157,7 @@ final class FakeEnsembleClient implements EnsembleClient {
                                 : null)
                 .voters(leads ? all : null)
                 .metrics(new MemberStatus.Metrics(5, 1, 1, 0, 1))
-                .file(new MemberStatus.ConfigFile(List.of(), refusal))
+                .file(new MemberStatus.ConfigFile(List.of(), rejection))
                 .rebalance(myid == 1 ? rebalance : NO_REBALANCE)
                 .build();
     }

@@ -54,7 +54,7 @@ final class InMemoryApiServer implements AutoCloseable {
     private final BiConsumer<InMemoryApiServer, ObjectNode> controller;
     private long version;
     private boolean busy;
-    private int refusals;
+    private int rejections;
 
     /// Objects that a request is about.
     ///
@@ -127,8 +127,8 @@ final class InMemoryApiServer implements AutoCloseable {
     }
 
     /// Returns the number of requests that were rejected with 429.
-    synchronized int refusals() {
-        return refusals;
+    synchronized int rejections() {
+        return rejections;
     }
 
     /// Returns the number of requests since the last call, by method and kind. A watch counts when
@@ -180,7 +180,7 @@ final class InMemoryApiServer implements AutoCloseable {
                         query);
         requests.merge(request.getMethod() + " " + path.group(3), 1, Integer::sum);
         if (busy) {
-            refusals++;
+            rejections++;
             return respond(
                     TOO_MANY_REQUESTS,
                     JSON.createObjectNode().put("kind", "Status").put("code", TOO_MANY_REQUESTS));

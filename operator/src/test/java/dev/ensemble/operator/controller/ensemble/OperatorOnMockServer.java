@@ -227,7 +227,7 @@ public abstract class OperatorOnMockServer {
             }
             for (PersistentVolumeClaim template : set.getSpec().getVolumeClaimTemplates()) {
                 VolumeKind kind = VolumeKind.of(template.getMetadata().getName());
-                if (claim(kind, i) == null) {
+                if (pvc(kind, i) == null) {
                     client().resource(
                                     new PersistentVolumeClaimBuilder(template)
                                             .editMetadata()
@@ -303,19 +303,19 @@ public abstract class OperatorOnMockServer {
         return client().pods().inNamespace(NAMESPACE).withName(Labels.pod(NAME, ordinal)).get();
     }
 
-    @Nullable PersistentVolumeClaim claim(int ordinal) {
-        return claim(VolumeKind.LOG, ordinal);
+    @Nullable PersistentVolumeClaim pvc(int ordinal) {
+        return pvc(VolumeKind.LOG, ordinal);
     }
 
-    @Nullable PersistentVolumeClaim claim(VolumeKind kind, int ordinal) {
+    @Nullable PersistentVolumeClaim pvc(VolumeKind kind, int ordinal) {
         return client().persistentVolumeClaims()
                 .inNamespace(NAMESPACE)
                 .withName(kind.claim(NAME, ordinal))
                 .get();
     }
 
-    @Nullable String annotation(@Nullable PersistentVolumeClaim claim, String key) {
-        return claim == null ? null : claim.getMetadata().getAnnotations().get(key);
+    @Nullable String annotation(@Nullable PersistentVolumeClaim pvc, String key) {
+        return pvc == null ? null : pvc.getMetadata().getAnnotations().get(key);
     }
 
     List<String> events() {

@@ -132,7 +132,7 @@ final class PlannerMutations {
                                 false,
                                 true,
                                 null,
-                                it.restarts().handOverFirst(),
+                                it.restarts().transferFirst(),
                                 it.restarts().minReadySeconds(),
                                 it.restarts().memberTimeoutSeconds()),
                         it.hibernate(),
@@ -233,7 +233,7 @@ final class PlannerMutations {
         return seen.members().stream()
                 .flatMap(each -> each.volumes().stream())
                 .filter(each -> each.ordinal() >= seen.goal().replicas())
-                .<Step>map(each -> new Step.DeleteVolume(each.claim(), each.uid()))
+                .<Step>map(each -> new Step.DeleteVolume(each.pvc(), each.uid()))
                 .findFirst()
                 .orElse(null);
     }
@@ -256,7 +256,7 @@ final class PlannerMutations {
                         pod.uid(),
                         inSync ? Step.RestartMethod.EVICT : Step.RestartMethod.DELETE,
                         each.volumes().stream()
-                                .map(it -> new Step.DeleteVolume(it.claim(), it.uid()))
+                                .map(it -> new Step.DeleteVolume(it.pvc(), it.uid()))
                                 .toList(),
                         "a mutant");
             }

@@ -30,7 +30,7 @@ public interface ReadOnlyEnsembleClient extends EnsembleClient {
     }
 
     @Override
-    default RequestOutcome handOver(URI leader, Audience audience, int to) {
+    default RequestOutcome transferLeadership(URI leader, Audience audience, int to) {
         throw new AssertionError("not asked for");
     }
 

@@ -16,9 +16,9 @@ enum RetentionMutation {
     /// Mistakes `--cascade=orphan` for an ordinary deletion.
     IGNORES_ORPHANING("safety 22: orphan deleted"),
     /// Leaves it to the StatefulSet controller to remove the owners of PVCs.
-    KEEPS_OWNERS_OF_CLAIMS("safety 22: the garbage collector deletes"),
+    KEEPS_OWNERS_OF_PVCS("safety 22: the garbage collector deletes"),
     /// Lets a new Ensemble take its identity from PVCs that are being deleted.
-    TRUSTS_DELETED_CLAIMS("it does not arrive");
+    TRUSTS_DELETED_PVCS("it does not arrive");
 
     private final String violation;
 
@@ -46,11 +46,11 @@ enum RetentionMutation {
 
     /// Changes the PVCs of a snapshot, which are copies.
     ClusterSnapshot snapshot(Ensemble resource, ClusterSnapshot seen) {
-        for (PersistentVolumeClaim claim : seen.claims().values()) {
-            if (this == KEEPS_OWNERS_OF_CLAIMS) {
-                claim.getMetadata().setOwnerReferences(List.of());
-            } else if (this == TRUSTS_DELETED_CLAIMS && resource.getStatus() == null) {
-                claim.getMetadata().setDeletionTimestamp(null);
+        for (PersistentVolumeClaim pvc : seen.pvcs().values()) {
+            if (this == KEEPS_OWNERS_OF_PVCS) {
+                pvc.getMetadata().setOwnerReferences(List.of());
+            } else if (this == TRUSTS_DELETED_PVCS && resource.getStatus() == null) {
+                pvc.getMetadata().setDeletionTimestamp(null);
             }
         }
         return seen;

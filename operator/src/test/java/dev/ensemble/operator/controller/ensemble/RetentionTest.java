@@ -42,16 +42,15 @@ final class RetentionTest extends OperatorOnMockServer {
     }
 
     @Test
-    void deleteRemovesOnlyTheClaimsWithItsData() {
+    void deleteRemovesOnlyThePvcsWithItsData() {
         createWithFinalizer();
         stop();
-        new EnsembleFixture(client).createClaim(Labels.claim(NAME, 3), Labels.all(NAME));
+        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 3), Labels.all(NAME));
         ensemble().delete();
         start(DEFAULTS);
         await("the deletion", () -> ensemble().get() == null);
         assertNull(statefulSet());
-        assertEquals(
-                List.of("id"), new EnsembleFixture(client).claimAnnotations(Labels.ENSEMBLE_ID));
+        assertEquals(List.of("id"), new EnsembleFixture(client).pvcAnnotations(Labels.ENSEMBLE_ID));
     }
 
     /// If the operator deleted such a pod, its controller would keep recreating it.
@@ -81,11 +80,11 @@ final class RetentionTest extends OperatorOnMockServer {
         ensemble().delete();
         start(DEFAULTS);
         await("the deletion", () -> ensemble().get() == null);
-        assertEquals(3, new EnsembleFixture(client).claims().size());
+        assertEquals(3, new EnsembleFixture(client).pvcs().size());
     }
 
     @Test
-    void upgradeTakesTheClaimsFromTheStatefulSetEvenWhilePaused() {
+    void upgradeTakesThePvcsFromTheStatefulSetEvenWhilePaused() {
         createAndAwaitReady("replicas: 3");
         stop();
         edit("{replicas: 3, paused: true, storage: {retention: {whenDeleted: Delete}}}");
@@ -94,19 +93,18 @@ final class RetentionTest extends OperatorOnMockServer {
         set.getSpec().getPersistentVolumeClaimRetentionPolicy().setWhenDeleted("Delete");
         client.resource(set).update();
         OwnerReference other = owner("example.com/v1", "Shop", "1");
-        PersistentVolumeClaim claim = Objects.requireNonNull(claim(0));
-        claim.getMetadata()
+        PersistentVolumeClaim pvc = Objects.requireNonNull(pvc(0));
+        pvc.getMetadata()
                 .setOwnerReferences(
                         List.of(
                                 owner("apps/v1", "StatefulSet", set.getMetadata().getUid()),
                                 other));
-        client.resource(claim).update();
+        client.resource(pvc).update();
 
         start(DEFAULTS);
         await("the finalizer", () -> ensemble().require().hasFinalizer(Labels.DELETE_VOLUMES));
         assertEquals(
-                List.of(other),
-                Objects.requireNonNull(claim(0)).getMetadata().getOwnerReferences());
+                List.of(other), Objects.requireNonNull(pvc(0)).getMetadata().getOwnerReferences());
         assertEquals(
                 "Retain",
                 Objects.requireNonNull(statefulSet())
@@ -140,15 +138,15 @@ final class RetentionTest extends OperatorOnMockServer {
     }
 
     @Test
-    void newEnsembleWaitsForClaimsThatAreBeingDeleted() {
-        new EnsembleFixture(client).createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
+    void newEnsembleWaitsForPvcsThatAreBeingDeleted() {
+        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         Resource<PersistentVolumeClaim> old =
                 client.persistentVolumeClaims().inNamespace(NAMESPACE).withName("data-orders-0");
         setFinalizers(old, List.of("kubernetes.io/pvc-protection"));
         old.delete();
         String uid = create(DELETE).getMetadata().getUid();
         await("the wait", () -> condition("Ready").equals("False AwaitingDeletion"));
-        assertNotNull(claim(0));
+        assertNotNull(pvc(0));
         assertNull(statefulSet());
 
         setFinalizers(old, List.of());
@@ -157,8 +155,8 @@ final class RetentionTest extends OperatorOnMockServer {
         assertTrue(zooCfg().contains("ensembleId=" + uid), zooCfg());
     }
 
-    private static void setFinalizers(Resource<PersistentVolumeClaim> claim, List<String> all) {
-        claim.edit(it -> {
+    private static void setFinalizers(Resource<PersistentVolumeClaim> pvc, List<String> all) {
+        pvc.edit(it -> {
             it.getMetadata().setFinalizers(all);
             return it;
         });

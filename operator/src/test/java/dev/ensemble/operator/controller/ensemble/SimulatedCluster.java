@@ -211,7 +211,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         }
     }
 
-    private static final class ClaimState {
+    private static final class PvcState {
         private final String uid;
         private final Map<String, String> annotations;
         private long requested;
@@ -223,7 +223,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         /// Uid of the StatefulSet that owns the PVC; null if none does.
         private @Nullable String owner;
 
-        ClaimState(
+        PvcState(
                 String uid,
                 Map<String, String> annotations,
                 long requested,
@@ -242,7 +242,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     private final SimulatedEnsemble servers;
     private final Map<String, HasMetadata> objects = new HashMap<>();
     private final Map<Integer, PodState> pods = new TreeMap<>();
-    private final Map<String, ClaimState> claims = new TreeMap<>();
+    private final Map<String, PvcState> pvcs = new TreeMap<>();
     private final Deque<ClusterSnapshot> oldSnapshots = new ArrayDeque<>();
     private final Map<String, String> revisions = new HashMap<>();
     private final SimulatedSet voters = new SimulatedSet(NAME, 0);
@@ -346,12 +346,12 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 return "configuration of " + i;
             }
             for (Map.Entry<VolumeKind, Long> each : bytes.entrySet()) {
-                String name = claim(each.getKey(), i);
-                ClaimState claim = Objects.requireNonNull(claims.get(name));
-                if (claim.requested < each.getValue() || claim.capacity < each.getValue()) {
+                String name = pvc(each.getKey(), i);
+                PvcState pvc = Objects.requireNonNull(pvcs.get(name));
+                if (pvc.requested < each.getValue() || pvc.capacity < each.getValue()) {
                     return "volume " + name;
                 }
-                if (needsReplacement(name, claim) && (replicas >= 3 || i >= FIRST_OBSERVER)) {
+                if (needsReplacement(name, pvc) && (replicas >= 3 || i >= FIRST_OBSERVER)) {
                     return "replacement of " + name;
                 }
             }
@@ -365,9 +365,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         if (!servers.withClientPort().isEmpty()) {
             return "ports for clients in the configuration " + servers.withClientPort();
         }
-        return mayHaveSpareVolumes || claims.size() == members.size() * bytes.size()
+        return mayHaveSpareVolumes || pvcs.size() == members.size() * bytes.size()
                 ? ""
-                : "spare volumes " + claims.keySet();
+                : "spare volumes " + pvcs.keySet();
     }
 
     /// Returns the address of a member's admin server.
@@ -377,12 +377,12 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     private static int ordinal(String pod) {
-        return ordinalOfClaim("data-" + pod);
+        return ordinalOfPvc("data-" + pod);
     }
 
-    private static int ordinalOfClaim(String claim) {
-        int voter = Labels.ordinal(NAME, claim);
-        return voter >= 0 ? voter : FIRST_OBSERVER + Labels.ordinal(Labels.observers(NAME), claim);
+    private static int ordinalOfPvc(String pvc) {
+        int voter = Labels.ordinal(NAME, pvc);
+        return voter >= 0 ? voter : FIRST_OBSERVER + Labels.ordinal(Labels.observers(NAME), pvc);
     }
 
     private static String name(int ordinal) {
@@ -391,7 +391,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 : Labels.pod(Labels.observers(NAME), ordinal - FIRST_OBSERVER);
     }
 
-    private static String claim(VolumeKind kind, int ordinal) {
+    private static String pvc(VolumeKind kind, int ordinal) {
         return kind.template() + "-" + name(ordinal);
     }
 
@@ -418,9 +418,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     /// Deletes a PVC of one member, unless another member's data is missing too.
     void loseVolume(int ordinal, VolumeKind kind) {
-        ClaimState claim = claims.get(claim(kind, ordinal));
-        if (claim != null && servers.mayLoseDisk(ordinal + 1) && areOtherVolumesKept(ordinal)) {
-            claim.deleting = true;
+        PvcState pvc = pvcs.get(pvc(kind, ordinal));
+        if (pvc != null && servers.mayLoseDisk(ordinal + 1) && areOtherVolumesKept(ordinal)) {
+            pvc.deleting = true;
             kill(ordinal);
         }
     }
@@ -434,7 +434,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     /// Deletes the volumes of a member, even if the ensemble needs them.
     void destroyVolumes(int ordinal) {
-        volumes(ordinal).forEach(claim -> claim.deleting = true);
+        volumes(ordinal).forEach(pvc -> pvc.deleting = true);
         kill(ordinal);
     }
 
@@ -459,12 +459,12 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     private Stream<String> annotations(String key) {
-        return claims.values().stream().map(each -> each.annotations.getOrDefault(key, ""));
+        return pvcs.values().stream().map(each -> each.annotations.getOrDefault(key, ""));
     }
 
     /// Deletes every volume.
     void loseAllVolumes() {
-        claims.values().forEach(claim -> claim.deleting = true);
+        pvcs.values().forEach(pvc -> pvc.deleting = true);
         List.copyOf(pods.keySet()).forEach(this::kill);
     }
 
@@ -511,9 +511,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         for (SimulatedSet simulated : List.of(voters, observers)) {
             if (simulated.set != null && simulated.deletionTurns == 0) {
                 simulated.setWhenDeleted(whenDeleted().name());
-                claims.forEach((name, claim) -> {
-                    if (setOf(ordinalOfClaim(name)) == simulated) {
-                        claim.owner = simulated.uid;
+                pvcs.forEach((name, pvc) -> {
+                    if (setOf(ordinalOfPvc(name)) == simulated) {
+                        pvc.owner = simulated.uid;
                     }
                 });
             }
@@ -523,8 +523,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     /// Deletes the Ensemble under that release, if the garbage collector will delete all its PVCs.
     void deleteUnderEarlierRelease(Ensemble ensemble) {
         if (whenDeleted() == EnsembleSpec.Keep.Delete
-                && claims.keySet().stream()
-                        .map(each -> setOf(ordinalOfClaim(each)))
+                && pvcs.keySet().stream()
+                        .map(each -> setOf(ordinalOfPvc(each)))
                         .allMatch(each -> each.set != null && each.deletionTurns == 0)
                 && pods.values().stream().allMatch(each -> each.owner != null)
                 && dependents().noneMatch(each -> owner(each) == null)) {
@@ -566,10 +566,10 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 end(ordinal, pod);
             }
         });
-        claims.forEach((name, claim) -> {
-            if (isCollected(claim.owner, liveUid(setOf(ordinalOfClaim(name))))) {
+        pvcs.forEach((name, pvc) -> {
+            if (isCollected(pvc.owner, liveUid(setOf(ordinalOfPvc(name))))) {
                 assertTrue(deletingData, () -> "safety 22: the garbage collector deletes " + name);
-                claim.deleting = true;
+                pvc.deleting = true;
             }
         });
         // The owner references of the operator do not block a foreground deletion.
@@ -660,17 +660,17 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     /// Returns the PVCs that are not being deleted.
-    List<String> keptClaims() {
-        return claims.entrySet().stream()
+    List<String> keptPvcs() {
+        return pvcs.entrySet().stream()
                 .filter(each -> !each.getValue().deleting)
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     private boolean areOtherVolumesKept(int ordinal) {
-        return claims.entrySet().stream()
-                .noneMatch(each ->
-                        ordinalOfClaim(each.getKey()) != ordinal && each.getValue().deleting);
+        return pvcs.entrySet().stream()
+                .noneMatch(
+                        each -> ordinalOfPvc(each.getKey()) != ordinal && each.getValue().deleting);
     }
 
     private void end(int ordinal, PodState pod) {
@@ -690,18 +690,17 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 pods.values().stream()
                         .filter(each -> uid.equals(each.owner))
                         .forEach(each -> each.owner = null);
-                claims.values().stream()
+                pvcs.values().stream()
                         .filter(each -> uid.equals(each.owner))
                         .forEach(each -> each.owner = null);
             }
         }
         collectGarbage();
         endPods();
-        claims.entrySet()
+        pvcs.entrySet()
                 .removeIf(each ->
-                        each.getValue().deleting
-                                && !pods.containsKey(ordinalOfClaim(each.getKey())));
-        if (deletingData && claims.isEmpty()) {
+                        each.getValue().deleting && !pods.containsKey(ordinalOfPvc(each.getKey())));
+        if (deletingData && pvcs.isEmpty()) {
             deletingData = false;
             servers.forget();
         }
@@ -712,9 +711,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
             }
         }
         startPods();
-        for (ClaimState claim : claims.values()) {
-            if (claim.capacity < claim.requested && random.nextInt(3) == 0) {
-                claim.capacity = claim.requested;
+        for (PvcState pvc : pvcs.values()) {
+            if (pvc.capacity < pvc.requested && random.nextInt(3) == 0) {
+                pvc.capacity = pvc.requested;
             }
         }
         servers.turn(
@@ -731,9 +730,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         }
     }
 
-    private List<ClaimState> volumes(int ordinal) {
+    private List<PvcState> volumes(int ordinal) {
         return Arrays.stream(VolumeKind.values())
-                .map(each -> claims.get(claim(each, ordinal)))
+                .map(each -> pvcs.get(pvc(each, ordinal)))
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -741,7 +740,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     /// Returns the data that a member finds at its start. If one of its two volumes was lost, the
     /// other one is useless, and the disk counts as empty.
     Disk disk(int ordinal) {
-        List<ClaimState> volumes = volumes(ordinal);
+        List<PvcState> volumes = volumes(ordinal);
         Disk found = volumes.getFirst().disk;
         if (volumes.stream().allMatch(each -> each.disk.equals(found))) {
             return found;
@@ -793,11 +792,11 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         for (int i = simulated.first; i < end; i++) {
             boolean complete = true;
             for (PersistentVolumeClaim template : there.getSpec().getVolumeClaimTemplates()) {
-                String name = claim(VolumeKind.of(template.getMetadata().getName()), i);
-                ClaimState claim = claims.get(name);
-                complete &= claim != null && !claim.deleting;
-                if (claim == null) {
-                    claims.put(name, newClaim(template));
+                String name = pvc(VolumeKind.of(template.getMetadata().getName()), i);
+                PvcState pvc = pvcs.get(name);
+                complete &= pvc != null && !pvc.deleting;
+                if (pvc == null) {
+                    pvcs.put(name, newPvc(template));
                 }
             }
             if (complete && !pods.containsKey(i)) {
@@ -833,7 +832,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     /// The StatefulSet controller adopts orphaned pods. It updates the owner of a PVC only while
     /// the PVC has a pod, and never replaces a reference to an earlier StatefulSet.
     private void updateOwners(SimulatedSet simulated, StatefulSet set) {
-        boolean ownsClaims =
+        boolean ownsPvcs =
                 "Delete"
                         .equals(
                                 set.getSpec()
@@ -844,9 +843,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 return;
             }
             pod.owner = Objects.requireNonNullElse(pod.owner, simulated.uid);
-            for (ClaimState claim : volumes(ordinal)) {
-                if (claim.owner == null || claim.owner.equals(simulated.uid)) {
-                    claim.owner = ownsClaims ? simulated.uid : null;
+            for (PvcState pvc : volumes(ordinal)) {
+                if (pvc.owner == null || pvc.owner.equals(simulated.uid)) {
+                    pvc.owner = ownsPvcs ? simulated.uid : null;
                 }
             }
         });
@@ -862,17 +861,17 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         return option < 0 ? null : RecoveryDecision.parse(arguments.get(option + 1));
     }
 
-    private ClaimState newClaim(PersistentVolumeClaim template) {
-        return new ClaimState(
+    private PvcState newPvc(PersistentVolumeClaim template) {
+        return new PvcState(
                 "claim-" + ++counter,
                 template.getMetadata().getAnnotations(),
                 bytes(template),
                 template.getSpec().getStorageClassName());
     }
 
-    private static long bytes(PersistentVolumeClaim claim) {
+    private static long bytes(PersistentVolumeClaim pvc) {
         return FactsReader.bytes(
-                String.valueOf(claim.getSpec().getResources().getRequests().get("storage")));
+                String.valueOf(pvc.getSpec().getResources().getRequests().get("storage")));
     }
 
     /// Returns the configuration that a server loads if it starts now.
@@ -1003,7 +1002,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         Map<String, Pod> seen = new TreeMap<>();
         pods.forEach((ordinal, pod) -> seen.put(name(ordinal), pod(ordinal, pod)));
         Map<String, PersistentVolumeClaim> bound = new TreeMap<>();
-        claims.forEach((name, claim) -> bound.put(name, claim(name, claim)));
+        pvcs.forEach((name, pvc) -> bound.put(name, pvc(name, pvc)));
         return new ClusterSnapshot(
                 voters.toStatefulSet(now),
                 observers.toStatefulSet(now),
@@ -1059,8 +1058,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         return pod;
     }
 
-    private static PersistentVolumeClaim claim(String name, ClaimState state) {
-        PersistentVolumeClaim claim = new PersistentVolumeClaim();
+    private static PersistentVolumeClaim pvc(String name, PvcState state) {
+        PersistentVolumeClaim pvc = new PersistentVolumeClaim();
         ObjectMeta meta = new ObjectMeta();
         meta.setName(name);
         meta.setUid(state.uid);
@@ -1069,17 +1068,17 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         if (state.deleting) {
             meta.setDeletionTimestamp("2026-01-01T00:00:00Z");
         }
-        claim.setMetadata(meta);
+        pvc.setMetadata(meta);
         PersistentVolumeClaimSpec spec = new PersistentVolumeClaimSpec();
         VolumeResourceRequirements resources = new VolumeResourceRequirements();
         resources.setRequests(Map.of("storage", new Quantity(Long.toString(state.requested))));
         spec.setResources(resources);
         spec.setStorageClassName(state.storageClass);
-        claim.setSpec(spec);
+        pvc.setSpec(spec);
         PersistentVolumeClaimStatus status = new PersistentVolumeClaimStatus();
         status.setCapacity(Map.of("storage", new Quantity(Long.toString(state.capacity))));
-        claim.setStatus(status);
-        return claim;
+        pvc.setStatus(status);
+        return pvc;
     }
 
     /// Writes, unless the operator crashes at this write. It crashes right before or right after
@@ -1212,7 +1211,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     @Override
-    public boolean retainClaims(StatefulSet there) {
+    public boolean retainPvcs(StatefulSet there) {
         SimulatedSet simulated = simulated(there);
         boolean current = simulated.isVersion(there);
         if (current) {
@@ -1222,8 +1221,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     @Override
-    public boolean releaseClaim(PersistentVolumeClaim claim) {
-        ClaimState live = Objects.requireNonNull(claims.get(claim.getMetadata().getName()));
+    public boolean releasePvc(PersistentVolumeClaim pvc) {
+        PvcState live = Objects.requireNonNull(pvcs.get(pvc.getMetadata().getName()));
         write(() -> live.owner = null);
         return true;
     }
@@ -1234,8 +1233,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         if (deletion != null) {
             assertFalse(present, "the API server rejects a new finalizer on a deleted object");
             assertTrue(
-                    !deletingData || keptClaims().isEmpty(),
-                    () -> "only a part of the data is deleted: " + keptClaims());
+                    !deletingData || keptPvcs().isEmpty(),
+                    () -> "only a part of the data is deleted: " + keptPvcs());
         }
         write(() -> {
             finalizers.remove(Labels.DELETE_VOLUMES);
@@ -1257,8 +1256,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     @Override
-    public void annotateClaim(PersistentVolumeClaim claim, Map<String, String> annotations) {
-        ClaimState live = claims.get(claim.getMetadata().getName());
+    public void annotatePvc(PersistentVolumeClaim pvc, Map<String, String> annotations) {
+        PvcState live = pvcs.get(pvc.getMetadata().getName());
         write(() -> {
             if (live != null) {
                 live.annotations.putAll(annotations);
@@ -1267,12 +1266,12 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     @Override
-    public @Nullable String growClaim(PersistentVolumeClaim claim, long bytes) {
+    public @Nullable String growPvc(PersistentVolumeClaim pvc, long bytes) {
         if (!calm && random.nextInt(10) == 0) {
             return "the StorageClass does not allow it";
         }
-        ClaimState live = claims.get(claim.getMetadata().getName());
-        if (live != null && live.requested > bytes && live.requested != bytes(claim)) {
+        PvcState live = pvcs.get(pvc.getMetadata().getName());
+        if (live != null && live.requested > bytes && live.requested != bytes(pvc)) {
             return "a stale read: the PVC is larger by now";
         }
         write(() -> {
@@ -1388,17 +1387,17 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     @Override
-    public boolean deleteClaim(String namespace, String name, String uid) {
-        int ordinal = ordinalOfClaim(name);
-        ClaimState claim = claims.get(name);
-        if (claim == null || !claim.uid.equals(uid)) {
+    public boolean deletePvc(String namespace, String name, String uid) {
+        int ordinal = ordinalOfPvc(name);
+        PvcState pvc = pvcs.get(name);
+        if (pvc == null || !pvc.uid.equals(uid)) {
             return false;
         }
         if (deletion != null) {
             checkMayDestroy(name);
             write(() -> {
                 deletingData = true;
-                claim.deleting = true;
+                pvc.deleting = true;
             });
             return true;
         }
@@ -1413,26 +1412,26 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                     () -> "safety 22: deleted in spite of Retain: " + name);
             assertFalse(pods.containsKey(ordinal), "the volume of a pod that is there");
         }
-        write(() -> claim.deleting = true);
+        write(() -> pvc.deleting = true);
         return true;
     }
 
-    private boolean needsReplacement(String name, ClaimState claim) {
+    private boolean needsReplacement(String name, PvcState pvc) {
         EnsembleSpec.Storage storage = Objects.requireNonNull(resource).getSpec().storage();
         EnsembleSpec.Volume wanted =
                 Objects.requireNonNull(storage.volumes().get(VolumeKind.of(name)));
         boolean otherClass =
                 wanted.storageClassName() != null
-                        && !wanted.storageClassName().equals(claim.storageClass);
-        return claim.annotations.containsKey(Labels.REPLACE)
+                        && !wanted.storageClassName().equals(pvc.storageClass);
+        return pvc.annotations.containsKey(Labels.REPLACE)
                 || (Boolean.TRUE.equals(storage.allowReplacement())
-                        && (otherClass || claim.requested > wanted.bytes()));
+                        && (otherClass || pvc.requested > wanted.bytes()));
     }
 
     private boolean hasVolumeToReplace(int ordinal) {
-        return claims.entrySet().stream()
+        return pvcs.entrySet().stream()
                 .anyMatch(each ->
-                        ordinalOfClaim(each.getKey()) == ordinal
+                        ordinalOfPvc(each.getKey()) == ordinal
                                 && needsReplacement(each.getKey(), each.getValue()));
     }
 
@@ -1467,8 +1466,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     @Override
-    public void patchClaimMetadata(
-            PersistentVolumeClaim claim,
+    public void patchPvcMetadata(
+            PersistentVolumeClaim pvc,
             Map<String, @Nullable String> labels,
             Map<String, @Nullable String> annotations) {
         throw new AssertionError("no ensemble here has inherited metadata");
@@ -1492,8 +1491,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     @Override
     public void startJob(List<PersistentVolumeClaim> needed, Job job) {
-        for (PersistentVolumeClaim claim : needed) {
-            claims.computeIfAbsent(claim.getMetadata().getName(), _ -> newClaim(claim));
+        for (PersistentVolumeClaim pvc : needed) {
+            pvcs.computeIfAbsent(pvc.getMetadata().getName(), _ -> newPvc(pvc));
         }
         if (current(job) == null) {
             create(job);

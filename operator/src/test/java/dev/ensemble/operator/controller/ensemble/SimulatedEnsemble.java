@@ -668,7 +668,7 @@ final class SimulatedEnsemble implements EnsembleClient {
                 joining(change, false),
                 "observers never vote, and nobody else observes");
         if (asked != leader || !change.version().equals("0x" + version)) {
-            return new RequestOutcome.Refused("another leader or version");
+            return new RequestOutcome.Rejected("another leader or version");
         }
         assertFalse(pending != null, "two changes in flight");
         for (int myid : change.add().keySet()) {
@@ -677,11 +677,11 @@ final class SimulatedEnsemble implements EnsembleClient {
                     () -> "who is not level does not join: " + myid);
         }
         if (!hasQuorums(change)) {
-            return new RequestOutcome.Refused("no quorum of the new voters is in sync");
+            return new RequestOutcome.Rejected("no quorum of the new voters is in sync");
         }
         if (change.remove().contains(leader)) {
             leader = 0;
-            return new RequestOutcome.Refused("hands over first");
+            return new RequestOutcome.Rejected("hands over first");
         }
         int luck = calm ? 3 : random.nextInt(8);
         if (luck == 0) {
@@ -709,12 +709,12 @@ final class SimulatedEnsemble implements EnsembleClient {
     }
 
     @Override
-    public RequestOutcome handOver(URI root, Audience audience, int to) {
+    public RequestOutcome transferLeadership(URI root, Audience audience, int to) {
         if (myid(root) != leader || !isInSync(to) || pending != null) {
-            return new RequestOutcome.Refused("not now");
+            return new RequestOutcome.Rejected("not now");
         }
         if (random.nextInt(6) == 0) {
-            return new RequestOutcome.Refused("what was outstanding did not commit");
+            return new RequestOutcome.Rejected("what was outstanding did not commit");
         }
         leader = to;
         epoch++;

@@ -118,13 +118,13 @@ final class SimulatedMigration extends SimulatedWorkflow<EnsembleMigrationStatus
     }
 
     @Override
-    public RequestOutcome cutMirror(URI member, Audience audience) {
+    public RequestOutcome cutOver(URI member, Audience audience) {
         assertEquals(
                 approved,
                 uid(Objects.requireNonNull(resource)),
                 "safety 16: nobody approved this cutover");
         if (oneIn(3)) {
-            return new RequestOutcome.Refused("ZooKeeper has clients");
+            return new RequestOutcome.Rejected("ZooKeeper has clients");
         }
         cluster.write(() -> cutoverBegun = true);
         return new RequestOutcome.Unknown("the request timed out");

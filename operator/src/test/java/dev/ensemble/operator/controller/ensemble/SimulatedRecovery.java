@@ -155,11 +155,7 @@ final class SimulatedRecovery extends SimulatedWorkflow<EnsembleRecoveryStatus, 
             cluster.misreadSnapshot =
                     it ->
                             new ClusterSnapshot(
-                                    it.members(),
-                                    it.observers(),
-                                    it.config(),
-                                    Map.of(),
-                                    it.claims());
+                                    it.members(), it.observers(), it.config(), Map.of(), it.pvcs());
         }
     }
 

@@ -114,8 +114,8 @@ final class SimulatedTenant extends SimulatedWorkflow<EnsembleZnodeStatus, Ensem
     }
 
     @Override
-    public ZnodeAnswer claimZnode(URI leader, Audience audience, ZnodeClaim claim) {
-        List<String> wanted = Objects.requireNonNull(claim.identities().get("digests"));
+    public ZnodeAnswer registerTenant(URI leader, Audience audience, TenantRequest registration) {
+        List<String> wanted = Objects.requireNonNull(registration.identities().get("digests"));
         boolean revokes = wanted.equals(List.of(USER + ":revoked"));
         assertFalse(revoked && !revokes, "grants access to a revoked tenant");
         assertFalse(revokes && !revoked, "revokes an admitted tenant");
@@ -123,7 +123,7 @@ final class SimulatedTenant extends SimulatedWorkflow<EnsembleZnodeStatus, Ensem
                 leader,
                 () -> {
                     promised = revokes ? null : promised;
-                    if (!claim.keepOthers()) {
+                    if (!registration.keepOthers()) {
                         digests.clear();
                     }
                     digests.addAll(wanted);

@@ -26,10 +26,10 @@ import dev.ensemble.operator.kube.RetryBackoff;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Plan;
 import dev.ensemble.operator.plan.Step;
-import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.EnsembleObjects;
 import dev.ensemble.operator.resources.InvalidSpecException;
 import dev.ensemble.operator.resources.PodDefaults;
+import dev.ensemble.operator.resources.PvcTemplate;
 import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -139,7 +139,7 @@ final class SimulationTest {
             @Nullable String recovery,
             int size,
             RenderContext.@Nullable ObserverSet observers,
-            Map<VolumeKind, ClaimTemplate> template,
+            Map<VolumeKind, PvcTemplate> template,
             TlsStage stage,
             PodDefaults pods) {
         Key plain() {
@@ -517,10 +517,10 @@ final class SimulationTest {
             }
             reachSpec();
 
-            List<String> kept = whenDeleted == Keep.Retain ? cluster.keptClaims() : List.of();
+            List<String> kept = whenDeleted == Keep.Retain ? cluster.keptPvcs() : List.of();
             cluster.deleteEnsemble(DeletionPropagation.BACKGROUND);
             awaitDeletion();
-            assertEquals(kept, cluster.keptClaims(), "PVCs after the deletion");
+            assertEquals(kept, cluster.keptPvcs(), "PVCs after the deletion");
         }
 
         private void awaitDeletion() {
@@ -555,7 +555,7 @@ final class SimulationTest {
         private void changeOrDelete() {
             // A formation that nobody has recorded can continue only with the same replicas.
             boolean mayDelete =
-                    (!cluster.hasVoterSet() && cluster.keptClaims().isEmpty())
+                    (!cluster.hasVoterSet() && cluster.keptPvcs().isEmpty())
                             || (resource.getStatus() != null
                                     && resource.getStatus().bootstrapped() != null);
             switch (random.nextInt(60)) {
@@ -919,7 +919,7 @@ final class SimulationTest {
                                 "uid",
                                 null,
                                 3,
-                                ClaimTemplate.of(resource.getSpec()),
+                                PvcTemplate.of(resource.getSpec()),
                                 tools.defaults());
                 TlsStage stage = cluster.stage();
                 RenderContext now = stage == null ? wanted : wanted.withStage(stage);
@@ -975,7 +975,7 @@ final class SimulationTest {
                             wanted.data().recovery(),
                             wanted.size(),
                             wanted.observerSet(),
-                            wanted.claimTemplates(),
+                            wanted.pvcTemplates(),
                             wanted.tls().stage(),
                             wanted.defaults().podDefaults());
             EnsembleObjects desired = RENDERED.get(key);

@@ -24,11 +24,11 @@ record StatefulSetController(BiFunction<String, Integer, String> address) {
         for (int i = 0; i < spec.path("replicas").asInt(); i++) {
             String pod = set + "-" + i;
             for (JsonNode template : spec.path("volumeClaimTemplates")) {
-                String claim = template.path("metadata").path("name").asText() + "-" + pod;
-                if (api.find("/api/v1/persistentvolumeclaims", namespace, claim) == null) {
+                String pvc = template.path("metadata").path("name").asText() + "-" + pod;
+                if (api.find("/api/v1/persistentvolumeclaims", namespace, pvc) == null) {
                     api.write(
                             "/api/v1/persistentvolumeclaims",
-                            object("PersistentVolumeClaim", template, claim, namespace));
+                            object("PersistentVolumeClaim", template, pvc, namespace));
                 }
             }
             if (api.find("/api/v1/pods", namespace, pod) == null) {

@@ -121,13 +121,13 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
         assertNull(statefulSet());
         end("orders-import", "Complete", "");
         await("the members", () -> statefulSet() != null);
-        assertNotNull(annotation(claim(0), Labels.BOOTSTRAPPED));
+        assertNotNull(annotation(pvc(0), Labels.BOOTSTRAPPED));
         assertTrue(zooCfg().contains("bootstrap=bootstrapped"), zooCfg());
         await("the event", () -> events().contains("Imported"));
     }
 
     @Test
-    void foldersInABucketAreReadWithItsCredentials() {
+    void directoriesInABucketAreReadWithItsCredentials() {
         create(
                 "bootstrap: {fromZooKeeper: {servers: 3, s3: {bucket: vault, prefix: old, endpoint:"
                     + " 'https://minio.test:9000', secretName: key}, folders: [{path: zk-1}, {path:"

@@ -75,7 +75,7 @@ final class MigrationReconcilerTest {
     private static final class FakeMirror implements MirrorClient {
         private MirrorAnswer answer = mirroring("equal", false);
         private RequestOutcome outcome =
-                new RequestOutcome.Refused("the ZooKeeper ensemble still has clients");
+                new RequestOutcome.Rejected("the ZooKeeper ensemble still has clients");
         private final List<String> cuts = new ArrayList<>();
 
         @Override
@@ -84,7 +84,7 @@ final class MigrationReconcilerTest {
         }
 
         @Override
-        public RequestOutcome cutMirror(URI member, Audience audience) {
+        public RequestOutcome cutOver(URI member, Audience audience) {
             cuts.add(member + " " + audience.ensembleId());
             return outcome;
         }
@@ -206,7 +206,7 @@ final class MigrationReconcilerTest {
 
         mirror.answer = new MirrorClient.MirrorAnswer.NoMirror();
         assertEquals("Cutting", reconcile().phase());
-        new EnsembleFixture(client).createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
+        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         EnsembleMigrationStatus moved = reconcile();
         assertEquals("Moved", moved.phase());
         assertEquals("True Moved", ready(moved));
@@ -267,7 +267,7 @@ final class MigrationReconcilerTest {
     @Test
     void aCompleteMigrationIsNotInChargeAnyMore() {
         createWithServers();
-        assertNotNull(Migrations.inCharge(client, NAMESPACE, NAME));
+        assertNotNull(Migrations.active(client, NAMESPACE, NAME));
         client.resources(EnsembleMigration.class)
                 .inNamespace(NAMESPACE)
                 .withName(MIGRATION)
@@ -279,7 +279,7 @@ final class MigrationReconcilerTest {
                                             EnsembleMigrationStatus.class));
                     return it;
                 });
-        assertNull(Migrations.inCharge(client, NAMESPACE, NAME));
+        assertNull(Migrations.active(client, NAMESPACE, NAME));
     }
 
     /// An Ensemble of this name that was created without `fromMigration` while the mirror ran.
@@ -288,7 +288,7 @@ final class MigrationReconcilerTest {
         planned();
         client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).delete();
         createEnsemble("replicas: 3");
-        new EnsembleFixture(client).createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
+        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         EnsembleMigrationStatus status = reconcile();
         assertEquals("Failed", status.phase());
         assertTrue(String.valueOf(status.message()).contains("has data of its own"));
@@ -421,7 +421,7 @@ final class MigrationReconcilerTest {
                         null,
                         null));
         reconcile();
-        new EnsembleFixture(client).createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
+        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         createMember(0, "10.0.0.1");
         createMember(1, "10.0.0.2");
         assertEquals("Moved", reconcile().phase());
@@ -512,7 +512,7 @@ final class MigrationReconcilerTest {
         EnsembleMigrationStatus begun = reconcile();
         assertEquals("Failed", begun.phase());
         assertNull(begun.servers(), "no mirror may start");
-        new EnsembleFixture(client).createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
+        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         String formed = String.valueOf(reconcile().message());
         assertTrue(formed.contains("has data of its own"), formed);
     }

@@ -120,19 +120,18 @@ final class RecoveryReconcilerTest {
     }
 
     private List<String> records() {
-        return ensemble.claimAnnotations(Labels.RECOVERY);
+        return ensemble.pvcAnnotations(Labels.RECOVERY);
     }
 
     /// The recovery restarts the survivor, whose deleted PVC would go with its pod.
     @Test
-    void noPlanWhileTheLastCopyIsOnADeletedClaim() {
-        var claim =
-                client.persistentVolumeClaims().inNamespace(NAMESPACE).withName("data-orders-0");
-        claim.edit(it -> {
+    void noPlanWhileTheLastCopyIsOnADeletedPvc() {
+        var pvc = client.persistentVolumeClaims().inNamespace(NAMESPACE).withName("data-orders-0");
+        pvc.edit(it -> {
             it.addFinalizer("kubernetes.io/pvc-protection");
             return it;
         });
-        claim.delete();
+        pvc.delete();
         EnsembleRecoveryStatus status = Objects.requireNonNull(reconcile(null, null));
         assertEquals("NotPossible", status.phase());
         assertTrue(
@@ -161,7 +160,7 @@ final class RecoveryReconcilerTest {
     }
 
     @Test
-    void approvedPlanIsRecordedOnEveryClaim() {
+    void approvedPlanIsRecordedOnEveryPvc() {
         EnsembleRecoveryStatus planned = reconcileToNewStatus(null, null);
         String hash = planned.plan();
         EnsembleRecoveryStatus decided = reconcileToNewStatus(hash, planned);
@@ -178,7 +177,7 @@ final class RecoveryReconcilerTest {
 
     /// Members would get the text as `--recovery`, and fail to start.
     @Test
-    void malformedDecisionIsReportedAndReachesNoClaim() {
+    void malformedDecisionIsReportedAndReachesNoPvc() {
         EnsembleRecoveryStatus edited =
                 reconcileToNewStatus(null, null).with("Recovering", "", "now");
         assertEquals(
@@ -229,7 +228,7 @@ final class RecoveryReconcilerTest {
     @Test
     void approvalExpiresWithTheNextRecovery() {
         String approved = reconcileToNewStatus(null, null).plan();
-        ensemble.annotateClaims(Labels.RECOVERY, "20260131T110000Z.1234,1,0x400000007");
+        ensemble.annotatePvcs(Labels.RECOVERY, "20260131T110000Z.1234,1,0x400000007");
         EnsembleRecoveryStatus withoutStatus = reconcileToNewStatus(approved, null);
         assertEquals("Planned", withoutStatus.phase());
         assertNull(withoutStatus.decision());

@@ -123,7 +123,7 @@ final class RestoreInPlaceTest {
                                 .endSpec()
                                 .build())
                 .create();
-        ensemble.createClaim("backups", Map.of());
+        ensemble.createPvc("backups", Map.of());
         client.getConfiguration().setRequestRetryBackoffLimit(0);
     }
 
@@ -152,10 +152,10 @@ final class RestoreInPlaceTest {
     }
 
     /// Sets the node for which the scheduler created a PVC's volume.
-    private void setSelectedNode(String claim, String node) {
+    private void setSelectedNode(String pvc, String node) {
         client.persistentVolumeClaims()
                 .inNamespace(NAMESPACE)
-                .withName(claim)
+                .withName(pvc)
                 .edit(it ->
                         new PersistentVolumeClaimBuilder(it)
                                 .editMetadata()
@@ -182,7 +182,7 @@ final class RestoreInPlaceTest {
     }
 
     private boolean mayRun() {
-        return ensemble.claimAnnotations(Labels.RESTORING).stream().allMatch(String::isEmpty);
+        return ensemble.pvcAnnotations(Labels.RESTORING).stream().allMatch(String::isEmpty);
     }
 
     private int pods() {
@@ -231,9 +231,7 @@ final class RestoreInPlaceTest {
     private void runControllers() {
         StatefulSet set = client.apps().statefulSets().inNamespace(NAMESPACE).withName(NAME).get();
         String recovery =
-                ensemble.claimAnnotations(Labels.RECOVERY).stream()
-                        .max(String::compareTo)
-                        .orElse("");
+                ensemble.pvcAnnotations(Labels.RECOVERY).stream().max(String::compareTo).orElse("");
         if (!mayRun()) {
             set.getSpec().setReplicas(0);
             client.pods().inNamespace(NAMESPACE).delete();
@@ -283,7 +281,7 @@ final class RestoreInPlaceTest {
             assertFalse(mayRun());
         }
         String decision = status == null ? null : status.decision();
-        for (String each : ensemble.claimAnnotations(Labels.RECOVERY)) {
+        for (String each : ensemble.pvcAnnotations(Labels.RECOVERY)) {
             assertTrue(each.isEmpty() || (done && each.equals(decision)), each);
         }
     }
@@ -348,7 +346,7 @@ final class RestoreInPlaceTest {
         assertEquals(SIZE, pods());
         assertEquals(
                 List.of(decision, decision, decision),
-                ensemble.claimAnnotations(Labels.RECOVERY),
+                ensemble.pvcAnnotations(Labels.RECOVERY),
                 "on every volume");
     }
 
@@ -471,7 +469,7 @@ final class RestoreInPlaceTest {
                         .filter(each -> each.getName().equals("data"))
                         .map(each -> each.getPersistentVolumeClaim().getClaimName())
                         .toList());
-        assertEquals(decision, ensemble.claimAnnotations(Labels.RESTORING).getFirst());
+        assertEquals(decision, ensemble.pvcAnnotations(Labels.RESTORING).getFirst());
     }
 
     @Test
@@ -507,7 +505,7 @@ final class RestoreInPlaceTest {
     }
 
     @Test
-    void noPlanWithoutTheBackupClaim() {
+    void noPlanWithoutTheBackupPvc() {
         client.persistentVolumeClaims().inNamespace(NAMESPACE).withName("backups").delete();
         reconcile();
         assertEquals("NotPossible", status().phase());
@@ -585,7 +583,7 @@ final class RestoreInPlaceTest {
                         .contains("the restore of the backup failed: Job"),
                 () -> status().toString());
         assertFalse(mayRun());
-        assertEquals(List.of("", "", ""), ensemble.claimAnnotations(Labels.RECOVERY));
+        assertEquals(List.of("", "", ""), ensemble.pvcAnnotations(Labels.RECOVERY));
         client.resource(Objects.requireNonNull(job())).delete();
         reconcile();
         assertNotNull(job(), "to retry the restore");
@@ -598,7 +596,7 @@ final class RestoreInPlaceTest {
         approved = status().plan();
         reconcile();
         assertNotNull(status().decision());
-        ensemble.annotateClaims(Labels.RECOVERY, "29990101T000000Z.9,2,0x1");
+        ensemble.annotatePvcs(Labels.RECOVERY, "29990101T000000Z.9,2,0x1");
         reconcile();
         assertTrue(
                 String.valueOf(status().message()).contains("the later recovery"),
@@ -609,7 +607,7 @@ final class RestoreInPlaceTest {
 
     @Test
     void onlyOneRestoreRunsAtATime() {
-        ensemble.annotateClaims(Labels.RESTORING, "20260101T000000Z.9,1,0x0");
+        ensemble.annotatePvcs(Labels.RESTORING, "20260101T000000Z.9,1,0x0");
         reconcile();
         assertEquals("NotPossible", status().phase());
         assertNull(status().plan());

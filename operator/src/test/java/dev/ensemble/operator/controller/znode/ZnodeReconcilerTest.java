@@ -29,8 +29,8 @@ import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.memberclient.ZnodeClient;
+import dev.ensemble.operator.memberclient.ZnodeClient.TenantRequest;
 import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
-import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeClaim;
 import dev.ensemble.operator.resources.ZnodeSecret;
 
 import io.fabric8.kubernetes.api.model.Event;
@@ -104,7 +104,7 @@ final class ZnodeReconcilerTest {
 
     /// Three members in sync, of which the last one leads.
     private static final class FakeLeader implements ReadOnlyEnsembleClient, ZnodeClient {
-        private final List<ZnodeClaim> claims = new ArrayList<>();
+        private final List<TenantRequest> registrations = new ArrayList<>();
         private final List<String> deletions = new ArrayList<>();
         private ZnodeAnswer answer = new ZnodeAnswer.Done();
         private boolean leads = true;
@@ -123,9 +123,9 @@ final class ZnodeReconcilerTest {
         }
 
         @Override
-        public ZnodeAnswer claimZnode(URI root, Audience audience, ZnodeClaim claim) {
+        public ZnodeAnswer registerTenant(URI root, Audience audience, TenantRequest registration) {
             assertEquals("3 id", root.getPort() + " " + audience.ensembleId());
-            claims.add(claim);
+            registrations.add(registration);
             return answer;
         }
 
@@ -247,7 +247,7 @@ final class ZnodeReconcilerTest {
     }
 
     private List<String> lastDigests() {
-        return leader.claims.getLast().identities().getOrDefault("digests", List.of());
+        return leader.registrations.getLast().identities().getOrDefault("digests", List.of());
     }
 
     private void changeSpec(String spec) {
@@ -297,7 +297,7 @@ final class ZnodeReconcilerTest {
         leader.leads = false;
         assertEquals("NoLeader", reconcile());
         leader.leads = true;
-        assertEquals(List.of(), leader.claims);
+        assertEquals(List.of(), leader.registrations);
         assertEquals("Provided", reconcile());
 
         Map<String, String> secret = secret();
@@ -313,15 +313,15 @@ final class ZnodeReconcilerTest {
                 secret);
         assertEquals(
                 List.of(
-                        new ZnodeClient.ZnodeClaim(
+                        new ZnodeClient.TenantRequest(
                                 "/search/solr",
                                 "search/solr",
                                 Map.of("digests", List.of(digest(password))),
                                 true,
                                 Map.of("znodes", 100L, "bytes", 2048L))),
-                leader.claims);
+                leader.registrations);
         assertEquals("Provided", reconcile());
-        assertEquals(1, leader.claims.size(), "a resource at rest asks no member");
+        assertEquals(1, leader.registrations.size(), "a resource at rest asks no member");
         assertEquals(List.of(), stored().getFinalizers(), "deleted without the operator");
     }
 
@@ -334,7 +334,7 @@ final class ZnodeReconcilerTest {
         String first = secret().get("password");
         clock.now = clock.now.plus(Duration.ofDays(9));
         assertEquals("Provided", reconcile());
-        assertEquals(false, leader.claims.getLast().keepOthers(), "no old password is left");
+        assertEquals(false, leader.registrations.getLast().keepOthers(), "no old password is left");
 
         EnsembleZnode resource = stored();
         resource.setSpec(spec(", \"overlap\": \"1h\", \"rotatedAt\": \"2026-02-01T00:00:00Z\""));
@@ -349,27 +349,27 @@ final class ZnodeReconcilerTest {
         assertNotEquals(first, second);
         assertEquals(List.of(digest(second)), lastDigests());
         assertEquals(
-                leader.claims.get(leader.claims.size() - 2),
-                leader.claims.getLast(),
+                leader.registrations.get(leader.registrations.size() - 2),
+                leader.registrations.getLast(),
                 "repeated with the same password");
-        assertTrue(leader.claims.getLast().keepOthers());
+        assertTrue(leader.registrations.getLast().keepOthers());
 
         clock.now = clock.now.plus(Duration.ofHours(1));
         assertEquals("Provided", reconcile());
         assertEquals(List.of(digest(second)), lastDigests());
-        assertEquals(false, leader.claims.getLast().keepOthers());
+        assertEquals(false, leader.registrations.getLast().keepOthers());
 
         client.secrets().inNamespace(TEAM).withName(SECRET).delete();
         assertEquals("Provided", reconcile());
         assertNotEquals(second, secret().get("password"), "a deleted Secret gets another one");
-        assertTrue(leader.claims.getLast().keepOthers());
+        assertTrue(leader.registrations.getLast().keepOthers());
     }
 
     @Test
     void problemsAreNamed() {
         createEnsemble("{\"namespaceSelector\": {}}");
         create("");
-        leader.answer = new ZnodeClient.ZnodeAnswer.Refused("/search/solr belongs to shop/solr");
+        leader.answer = new ZnodeClient.ZnodeAnswer.Rejected("/search/solr belongs to shop/solr");
         assertEquals("PathNotAvailable", reconcile());
         assertEquals("/search/solr belongs to shop/solr", message());
         leader.answer = new ZnodeClient.ZnodeAnswer.Unsupported();
@@ -520,9 +520,9 @@ final class ZnodeReconcilerTest {
         leader.answer = new ZnodeClient.ZnodeAnswer.Done();
         assertEquals("AccessRevoked", reconcile());
         assertEquals(List.of("search.solr:revoked"), lastDigests());
-        assertFalse(leader.claims.getLast().keepOthers());
+        assertFalse(leader.registrations.getLast().keepOthers());
         assertEquals("AccessRevoked", reconcile());
-        assertEquals(3, leader.claims.size(), "access is revoked once");
+        assertEquals(3, leader.registrations.size(), "access is revoked once");
         assertEquals(List.of(), leader.deletions);
         replaceEnsemble("{\"namespaceSelector\": {}}");
         assertEquals("Provided", reconcile());
@@ -538,7 +538,7 @@ final class ZnodeReconcilerTest {
         assertEquals("Provided", reconcile());
         forbid("/api/v1/namespaces/" + TEAM);
         assertEquals("NotAllowed", reconcileLater());
-        assertEquals(1, leader.claims.size());
+        assertEquals(1, leader.registrations.size());
     }
 
     @Test
@@ -546,7 +546,7 @@ final class ZnodeReconcilerTest {
         createEnsemble("{\"namespaceSelector\": {}}");
         create(", \"path\": \"/solr\"");
         assertEquals("PathNotAllowed", reconcile());
-        assertEquals(List.of(), leader.claims);
+        assertEquals(List.of(), leader.registrations);
         replaceEnsemble(
                 "{\"namespaceSelector\": {}, \"extraPaths\": [{\"namespace\": \"search\", \"path\":"
                         + " \"/solr\"}]}");
@@ -563,7 +563,8 @@ final class ZnodeReconcilerTest {
         replaceEnsemble(
                 "{\"namespaceSelector\": {}, \"maxQuota\": {\"znodes\": 10, \"data\": \"1Ki\"}}");
         assertEquals("Provided", reconcileLater());
-        assertEquals(Map.of("znodes", 10L, "bytes", 1024L), leader.claims.getLast().limits());
+        assertEquals(
+                Map.of("znodes", 10L, "bytes", 1024L), leader.registrations.getLast().limits());
         assertTrue(message().contains("capped"), message());
     }
 
@@ -589,7 +590,7 @@ final class ZnodeReconcilerTest {
                         9L,
                         "maxTenants",
                         2L),
-                leader.claims.getLast().limits());
+                leader.registrations.getLast().limits());
         assertTrue(message().contains("capped"), message());
     }
 
@@ -603,7 +604,7 @@ final class ZnodeReconcilerTest {
         createEnsemble("{\"namespaceSelector\": {}}");
         create(identities + ", \"password\": true");
         assertEquals("IdentityNotAllowed", reconcile());
-        assertEquals(List.of(), leader.claims);
+        assertEquals(List.of(), leader.registrations);
         replaceEnsemble(
                 """
                 {"namespaceSelector": {}, "allowedIdentities": [
@@ -618,7 +619,7 @@ final class ZnodeReconcilerTest {
         assertEquals("Provided", reconcileLater());
         assertEquals(
                 Map.of("x509", List.of("CN=solr,O=search"), "sasl", List.of("search")),
-                leader.claims.getLast().identities());
+                leader.registrations.getLast().identities());
         assertEquals(
                 List.of("chroot", "connectString", "hosts", "tls"), List.copyOf(secret().keySet()));
 
@@ -626,7 +627,7 @@ final class ZnodeReconcilerTest {
         assertEquals("AccessRevoked", reconcile());
         assertEquals(
                 Map.of("digests", List.of("search.solr:revoked")),
-                leader.claims.getLast().identities());
+                leader.registrations.getLast().identities());
     }
 
     @Test

@@ -158,7 +158,7 @@ public final class Bench implements Callable<Integer> {
             return Shell.NOT_CONNECTED;
         }
         figures.print(result.figures());
-        return result.isClean() ? Shell.OK : Shell.REFUSED;
+        return result.isClean() ? Shell.OK : Shell.REJECTED;
     }
 
     private LoadPlan plan() {

@@ -28,7 +28,7 @@ final class BenchStore implements Callable<Integer> {
             paramLabel = "DIR",
             description =
                     "A directory on that disk. Temporary files in it are deleted" + " afterwards.")
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
 
     @Option(
             names = "--znodes",
@@ -58,11 +58,11 @@ final class BenchStore implements Callable<Integer> {
         Bench.check(spec, "--znodes", znodes, 100, 10_000_000);
         Bench.check(spec, "--size", size, 0, 1_000_000);
         Bench.check(spec, "--millis", millis, 1, 3_600_000);
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             throw new ParameterException(
-                    spec.commandLine(), folder + ": the directory does not exist");
+                    spec.commandLine(), directory + ": the directory does not exist");
         }
-        figures.print(new StoreBenchmark(folder, znodes, size, millis).run());
+        figures.print(new StoreBenchmark(directory, znodes, size, millis).run());
         return 0;
     }
 }

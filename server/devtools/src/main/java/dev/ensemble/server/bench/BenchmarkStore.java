@@ -24,7 +24,7 @@ final class BenchmarkStore implements AutoCloseable, LogWriter.Listener {
     private static final long EPOCH = 1;
     static final HashKey KEY = new HashKey(1, 2);
 
-    private final Path folder;
+    private final Path directory;
     private final StoreOptions options;
     private final Semaphore room = new Semaphore(IN_LOG_AT_ONCE);
     private Store store;
@@ -35,9 +35,9 @@ final class BenchmarkStore implements AutoCloseable, LogWriter.Listener {
     private volatile @Nullable Throwable failure;
 
     BenchmarkStore(Path parent, StoreOptions options) throws IOException, InterruptedException {
-        this.folder = Files.createTempDirectory(parent, "bench");
+        this.directory = Files.createTempDirectory(parent, "bench");
         this.options = options;
-        this.store = Store.open(folder, 1, KEY, options);
+        this.store = Store.open(directory, 1, KEY, options);
         this.log = store.startLog(this);
         order(new DiskOp.StoreEpochs(EPOCH, EPOCH));
         awaitDisk();
@@ -71,7 +71,7 @@ final class BenchmarkStore implements AutoCloseable, LogWriter.Listener {
 
     void reopen() throws IOException {
         store.close();
-        store = Store.open(folder, 1, KEY, options);
+        store = Store.open(directory, 1, KEY, options);
         log = store.startLog(this);
     }
 
@@ -105,7 +105,7 @@ final class BenchmarkStore implements AutoCloseable, LogWriter.Listener {
     @Override
     public void close() throws IOException {
         store.close();
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

@@ -55,7 +55,7 @@ final class FailoverBenchmark extends ClusterBenchmark {
             paramLabel = "N",
             defaultValue = "20",
             description = "Hand-overs, which ZooKeeper does not have (${DEFAULT-VALUE}).")
-    private int handOvers;
+    private int transfers;
 
     @Option(
             names = "--settle",
@@ -90,7 +90,7 @@ final class FailoverBenchmark extends ClusterBenchmark {
     void validate() {
         check("--kills", kills, 0, 10_000);
         check("--freezes", freezes, 0, 10_000);
-        check("--hand-overs", handOvers, 0, 10_000);
+        check("--hand-overs", transfers, 0, 10_000);
         check("--settle", settleSeconds, 0, 3600);
         if (alone && otherBuild != null) {
             throw invalid("--alone and --other exclude each other");
@@ -101,10 +101,10 @@ final class FailoverBenchmark extends ClusterBenchmark {
     void measure(Testbed testbed) throws IOException, InterruptedException {
         List<LocalCluster> products = start(testbed);
         Thread.sleep(Duration.ofSeconds(settleSeconds));
-        for (int i = 0; i < handOvers; i++) {
+        for (int i = 0; i < transfers; i++) {
             for (LocalCluster each : products) {
                 if (each instanceof EnsembleCluster members) {
-                    handOver(members);
+                    transferLeadership(members);
                 }
             }
         }
@@ -138,7 +138,7 @@ final class FailoverBenchmark extends ClusterBenchmark {
         return products;
     }
 
-    private void handOver(EnsembleCluster members) throws IOException {
+    private void transferLeadership(EnsembleCluster members) throws IOException {
         members.awaitReady();
         int leader = members.awaitLeader();
         try (var probes = new ClusterProbes(members)) {

@@ -71,8 +71,8 @@ final class ImportBenchmark extends ClusterBenchmark {
     @Override
     void measure(Testbed testbed) throws IOException {
         znodes -= znodes % CHILDREN;
-        Path folder = testbed.directory();
-        Path old = folder.resolve("old");
+        Path directory = testbed.directory();
+        Path old = directory.resolve("old");
         var _ = ZooKeeperExport.write(SampleTree.of(znodes), old, (_, _) -> {});
         System.gc();
         ManagementFactory.getMemoryPoolMXBeans().forEach(MemoryPoolMXBean::resetPeakUsage);
@@ -89,7 +89,7 @@ final class ImportBenchmark extends ClusterBenchmark {
                                         (_, _) -> {}));
         QuorumConfig.Server self = MemberLine.parse("server.1=localhost:2888:3888");
         var target = new BackupRestore.Target("import", self, read.afterEpoch(), null, true);
-        Path data = folder.resolve("new");
+        Path data = directory.resolve("new");
         timed(
                 "write",
                 znodes,

@@ -21,18 +21,18 @@ import java.util.Map;
 public final class StoreBenchmark {
     private static final List<Integer> BATCHES = List.of(1, 8, 64, 512);
 
-    private final Path folder;
+    private final Path directory;
     private final int znodes;
     private final int size;
     private final long nanosEach;
     private final TxnCodec codec = new TxnCodec();
 
-    /// @param folder a directory on the disk to measure
+    /// @param directory a directory on the disk to measure
     /// @param znodes number of znodes in the stored tree
     /// @param size bytes of data of each znode
     /// @param millisEach how long to measure each batch size of the log
-    public StoreBenchmark(Path folder, int znodes, int size, long millisEach) {
-        this.folder = folder;
+    public StoreBenchmark(Path directory, int znodes, int size, long millisEach) {
+        this.directory = directory;
         this.znodes = znodes;
         this.size = size;
         this.nanosEach = millisEach * 1_000_000;
@@ -59,7 +59,7 @@ public final class StoreBenchmark {
     private Map<String, Object> log(StoreOptions options) throws IOException, InterruptedException {
         var figures = new LinkedHashMap<String, Object>();
         for (int batch : BATCHES) {
-            try (var member = new BenchmarkStore(folder, options)) {
+            try (var member = new BenchmarkStore(directory, options)) {
                 long count = 0;
                 long began = System.nanoTime();
                 long nanos;
@@ -84,7 +84,7 @@ public final class StoreBenchmark {
         var figures = new LinkedHashMap<String, Object>();
         figures.put("znodes", znodes);
         Tree tree = Tree.initial(BenchmarkStore.KEY);
-        try (var member = new BenchmarkStore(folder, StoreOptions.DEFAULT)) {
+        try (var member = new BenchmarkStore(directory, StoreOptions.DEFAULT)) {
             for (int i = 0; i < znodes; i++) {
                 var create = new Txn.Create(path(i), new byte[size], Acl.OPEN, 0);
                 tree = member.apply(tree, codec.encode(header(), create));

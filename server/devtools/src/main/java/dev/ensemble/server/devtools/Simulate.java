@@ -92,11 +92,11 @@ final class Simulate implements Callable<Integer> {
     @Override
     public Integer call() {
         if (seeds != null && seeds < 1) {
-            throw refused("--seeds " + seeds + ": at least 1");
+            throw rejected("--seeds " + seeds + ": at least 1");
         }
         for (int each : members) {
             if (each < 1 || each > 9) {
-                throw refused("--members " + each + ": 1 to 9");
+                throw rejected("--members " + each + ": 1 to 9");
             }
         }
         PrintWriter out = spec.commandLine().getOut();
@@ -109,7 +109,7 @@ final class Simulate implements Callable<Integer> {
                         .filter(each -> name.equals("all") || name.equals(each.label()))
                         .toList();
         if (selected.isEmpty()) {
-            throw refused("--mutation " + name + ": all, " + String.join(", ", new Mutations()));
+            throw rejected("--mutation " + name + ": all, " + String.join(", ", new Mutations()));
         }
         boolean noticed = true;
         for (Mutation each : selected) {
@@ -118,7 +118,7 @@ final class Simulate implements Callable<Integer> {
         return noticed ? 0 : 1;
     }
 
-    private ParameterException refused(String message) {
+    private ParameterException rejected(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
 

@@ -54,9 +54,9 @@ public final class DamagedLog {
     }
 
     private static final int BLOCK_BYTES = 512;
-    private static final String FOLDER = "log.1";
+    private static final String DIRECTORY = "log.1";
     private static final String SUSPECT = "suspect.log.1";
-    private static final String MARKER = FOLDER + "/" + EndMarker.NAME;
+    private static final String MARKER = DIRECTORY + "/" + EndMarker.NAME;
 
     /// Segments of a few dozen entries, so that most logs have several.
     private static final StoreOptions OPTIONS =
@@ -80,7 +80,7 @@ public final class DamagedLog {
     public DamagedLog(long base, List<Entry> entries, SeededRandom random) {
         this.random = random;
         try {
-            log = TxnLog.create(disk, FOLDER, base, OPTIONS, random::nextLong, new LogMetrics());
+            log = TxnLog.create(disk, DIRECTORY, base, OPTIONS, random::nextLong, new LogMetrics());
             unsyncedMarkers.add(content(MARKER).clone());
             for (int from = 0; from < entries.size(); ) {
                 int to = Math.min(entries.size(), from + 1 + random.below(3));
@@ -110,9 +110,9 @@ public final class DamagedLog {
                         .toList();
         log.append(appends);
         String file =
-                FOLDER
+                DIRECTORY
                         + "/"
-                        + disk.list(FOLDER).stream().filter(Segment::isName).toList().getLast();
+                        + disk.list(DIRECTORY).stream().filter(Segment::isName).toList().getLast();
         Written last = batches.isEmpty() ? null : batches.getLast();
         int offset =
                 last != null && last.file().equals(file)
@@ -163,7 +163,7 @@ public final class DamagedLog {
     }
 
     public void deleteAll() {
-        disk.delete(FOLDER);
+        disk.delete(DIRECTORY);
     }
 
     /// Corrupts a position in a random batch, often the last batch or one after `zxid`.
@@ -216,7 +216,7 @@ public final class DamagedLog {
     /// Opens the log as startup does, see [LogScan#damage].
     public Recovered recover(long checkpointZxid, long currentEpoch, long syncedZxid) {
         try {
-            LogScan scan = LogScan.read(disk, FOLDER, checkpointZxid, (_, _) -> {});
+            LogScan scan = LogScan.read(disk, DIRECTORY, checkpointZxid, (_, _) -> {});
             LogDamage damage = scan.damage(currentEpoch, syncedZxid);
             String keepIn = damage == null ? null : SUSPECT;
             TxnLog.open(disk, scan, keepIn, OPTIONS, random::nextLong, new LogMetrics()).close();

@@ -17,11 +17,11 @@ final class MemoryDisk implements Disk {
     /// Content by path. [DamagedLog] changes it directly.
     final SortedMap<String, byte[]> files = new TreeMap<>();
 
-    private final Set<String> folders = new HashSet<>();
+    private final Set<String> directories = new HashSet<>();
 
     @Override
-    public List<String> list(String folder) {
-        String prefix = folder + "/";
+    public List<String> list(String directory) {
+        String prefix = directory + "/";
         return files.keySet().stream()
                 .filter(name -> name.startsWith(prefix))
                 .map(name -> name.substring(prefix.length()))
@@ -30,12 +30,12 @@ final class MemoryDisk implements Disk {
 
     @Override
     public boolean exists(String name) {
-        return files.containsKey(name) || folders.contains(name);
+        return files.containsKey(name) || directories.contains(name);
     }
 
     @Override
-    public void makeFolder(String name) {
-        folders.add(name);
+    public void makeDirectory(String name) {
+        directories.add(name);
     }
 
     @Override
@@ -70,7 +70,7 @@ final class MemoryDisk implements Disk {
     }
 
     @Override
-    public void syncFolder(String name) {}
+    public void syncDirectory(String name) {}
 
     @Override
     public long ageMillis(String name) {
@@ -79,12 +79,12 @@ final class MemoryDisk implements Disk {
 
     @Override
     public void delete(String name) {
-        folders.remove(name);
+        directories.remove(name);
         files.keySet().removeIf(each -> each.equals(name) || each.startsWith(name + "/"));
     }
 
     @Override
-    public long freeBytes(String folder) {
+    public long freeBytes(String directory) {
         return totalBytes();
     }
 

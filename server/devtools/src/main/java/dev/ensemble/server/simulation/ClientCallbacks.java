@@ -12,7 +12,7 @@ interface ClientCallbacks {
 
     default void onPingAnswered(SimulatedProcess from) {}
 
-    void onRefused(SimulatedProcess from);
+    void onRejected(SimulatedProcess from);
 
     void onAttached(SimulatedProcess from, Session given, long zxid);
 

@@ -53,9 +53,9 @@ final class EpochInvariants {
     void onAppend(long previous, long zxid) {
         if (Zxid.counter(zxid) == 1) {
             initialHistoryEnds.putIfAbsent(Zxid.epoch(zxid), previous);
-            Long handedOver = finalZxids.get(Zxid.epoch(zxid) - 1);
+            Long transferred = finalZxids.get(Zxid.epoch(zxid) - 1);
             Violation.unless(
-                    handedOver == null || handedOver == previous,
+                    transferred == null || transferred == previous,
                     "%s follows %s, but the previous epoch was handed over at another zxid (safety"
                             + " 10)",
                     Invariants.lazyText(zxid),
@@ -64,7 +64,7 @@ final class EpochInvariants {
     }
 
     /// Returns whether the leader of this epoch has transferred leadership.
-    boolean isHandedOver(long epoch) {
+    boolean isTransferred(long epoch) {
         return finalZxids.containsKey(epoch);
     }
 
@@ -135,7 +135,8 @@ final class EpochInvariants {
                 checkProposed(myid, zxid, "sends SNAP at");
                 coverage.count(Coverage.Situation.SNAPSHOTS_ASKED);
             }
-            case Message.HandOver(int successor, long _) -> onHandOver(myid, epoch, successor);
+            case Message.TransferLeadership(int successor, long _) ->
+                    onTransfer(myid, epoch, successor);
             case Message.CopiedEntries _ -> coverage.count(Coverage.Situation.LOGS_COPIED);
             case Message.Diff _ -> coverage.count(Coverage.Situation.DIFFS);
             case Message.Forward forward -> {
@@ -153,7 +154,7 @@ final class EpochInvariants {
     /// Checks a leadership transfer: everything proposed in the epoch is committed, and the
     /// successor has it on disk. A disk that was lost too recently for the leader to know counts as
     /// well.
-    private void onHandOver(int myid, long epoch, int successor) {
+    private void onTransfer(int myid, long epoch, int successor) {
         long end = all.disk(myid).expectedEnd();
         QuorumConfig.Server named = all.ensemble().members().get(successor);
         boolean lost =

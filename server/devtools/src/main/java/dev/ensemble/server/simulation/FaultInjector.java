@@ -175,7 +175,7 @@ final class FaultInjector {
                         host.treeCapacityBytes() == 0 ? random.between(1500, 6000) : 0);
                 crash(host, false);
             }
-            case HAND_OVER -> requestHandOver();
+            case HAND_OVER -> requestTransfer();
             case CHANGE_MEMBERS -> requestMembershipChange();
         }
     }
@@ -183,12 +183,12 @@ final class FaultInjector {
     // Operators' requests to the leader. The ids of leadership transfers are even, those of
     // membership changes odd.
 
-    void requestHandOver() {
+    void requestTransfer() {
         for (SimulatedHost host : simulation.hosts()) {
             SimulatedProcess process = host.process();
             if (process != null && process.leads()) {
                 int to = random.happens(0.5) ? 0 : 1 + random.below(simulation.size());
-                process.submit(new Input.HandOver(2 * ++adminRequests, to, -1));
+                process.submit(new Input.TransferLeadership(2 * ++adminRequests, to, -1));
             }
         }
     }

@@ -184,7 +184,7 @@ final class FuzzingClient implements ClientCallbacks {
     }
 
     @Override
-    public void onRefused(SimulatedProcess from) {
+    public void onRejected(SimulatedProcess from) {
         if (from == process) {
             session = requestedForeignSession ? session : null;
             forgetConnection();

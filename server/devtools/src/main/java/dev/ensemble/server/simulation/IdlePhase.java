@@ -44,8 +44,7 @@ final class IdlePhase {
         }
         simulation.trace.add(0, "idle", "clients only ping");
         clients.stream().filter(client -> !stays(client)).forEach(SimulatedClient::leave);
-        simulation.runFor(
-                10 * Schedule.SECONDS); // A member with a new link gets more time.
+        simulation.runFor(10 * Schedule.SECONDS); // A member with a new link gets more time.
         Violation.unless(
                 simulation.await(
                         SETTLE_NANOS, () -> processes.stream().allMatch(SimulatedProcess::isIdle)),

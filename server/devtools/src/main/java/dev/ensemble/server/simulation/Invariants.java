@@ -419,7 +419,7 @@ final class Invariants {
             proposedEnsembles.put(zxid, ensemble.withVersion(zxid));
         }
         Violation.unless(
-                first != null || !epochs.isHandedOver(Zxid.epoch(zxid)),
+                first != null || !epochs.isTransferred(Zxid.epoch(zxid)),
                 "member %d proposes %s after its epoch's leader has handed over (safety 5)",
                 myid,
                 lazyText(zxid));
@@ -437,13 +437,13 @@ final class Invariants {
                 first == null ? "" : lazyText(first.previous));
     }
 
-    void onTruncate(int myid, long zxid, long stateZxid, long end) {
+    void onTruncate(int myid, long zxid, long checkpointZxid, long end) {
         Violation.unless(
-                zxid >= stateZxid,
+                zxid >= checkpointZxid,
                 "member %d truncates to %s, below its state at %s (safety 1)",
                 myid,
                 lazyText(zxid),
-                lazyText(stateZxid));
+                lazyText(checkpointZxid));
         checkKeepsCommitted(myid, zxid, end, "truncates", "B15");
         coverage.count(Coverage.Situation.TRUNCATIONS);
     }

@@ -50,7 +50,7 @@ final class LockContender {
     /// The create was rejected.
     ///
     /// @param tree as of that rejection
-    void refused(Tree tree, long session) {
+    void rejected(Tree tree, long session) {
         Stat stat = tree.stat(PATH);
         hasLeftover = stat != null && stat.ephemeralOwner() == session;
     }

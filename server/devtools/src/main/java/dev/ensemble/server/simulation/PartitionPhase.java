@@ -78,7 +78,7 @@ final class PartitionPhase {
         if (random.happens(0.5)) {
             cut((a, b) -> a == hub || b == hub);
             if (random.happens(0.5)) {
-                simulation.faults.requestHandOver(); // The hub misses an epoch too.
+                simulation.faults.requestTransfer(); // The hub misses an epoch too.
             }
             simulation.runFor(random.between(100, 2500) * Schedule.MILLIS);
             network.openAll();

@@ -40,13 +40,13 @@ final class SessionInvariants {
     /// A transaction is committed.
     void onCommitted(AppliedTxn applied) {
         long session = applied.header().session();
-        boolean refused =
-                applied.txn() instanceof Txn.Refused || applied.txn() instanceof Txn.RefusedMulti;
+        boolean rejected =
+                applied.txn() instanceof Txn.Rejected || applied.txn() instanceof Txn.RejectedMulti;
         // Only the member of a local session knows whether it is live, until it is upgraded to a
         // global one.
         boolean local = Session.isLocal(session) && !closedSessions.contains(session);
         Violation.unless(
-                refused || session == 0 || liveSessions.contains(session) || local,
+                rejected || session == 0 || liveSessions.contains(session) || local,
                 "%s belongs to session %x, which is not live (B19): %s",
                 Invariants.lazyText(applied.zxid()),
                 session,
@@ -61,7 +61,7 @@ final class SessionInvariants {
         Long begun = firstCloseZxids.get(session);
         Violation.unless(
                 begun == null
-                        || refused
+                        || rejected
                         || applied.header().origin() == 0
                         || applied.txn() instanceof Txn.CloseSession,
                 "session %x writes %s after its close began with %s: %s",
@@ -104,7 +104,7 @@ final class SessionInvariants {
             case Txn.AttachSession _ when applied.header().origin() == 0 ->
                     firstCloseZxids.put(session, applied.zxid());
             case Txn.AttachSession _ -> coverage.count(Coverage.Situation.SESSIONS_MOVED);
-            case Txn.Refused(Code code) -> {
+            case Txn.Rejected(Code code) -> {
                 Violation.unless(code != Code.OK, "a refused write has the code OK");
                 coverage.count(Coverage.Situation.REFUSED);
             }

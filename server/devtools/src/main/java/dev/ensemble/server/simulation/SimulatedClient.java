@@ -311,7 +311,7 @@ final class SimulatedClient implements ClientCallbacks {
     }
 
     @Override
-    public void onRefused(SimulatedProcess from) {
+    public void onRejected(SimulatedProcess from) {
         if (from != process) {
             return;
         }
@@ -796,7 +796,7 @@ final class SimulatedClient implements ClientCallbacks {
                 id,
                 applied.zxid());
         if (request.kind == Kind.LOCK) {
-            lock.refused(applied.tree(), applied.header().session());
+            lock.rejected(applied.tree(), applied.header().session());
         }
         boolean gone = code == Code.SESSION_EXPIRED || code == Code.SESSION_MOVED;
         String path = request.path;

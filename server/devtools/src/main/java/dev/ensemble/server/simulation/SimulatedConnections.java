@@ -104,10 +104,10 @@ final class SimulatedConnections {
     }
 
     /// Closes a connection whose session the member rejects.
-    void refuse(long connection) {
-        Connection refused = connections.remove(connection);
-        if (refused != null) {
-            refused.client.onRefused(process);
+    void reject(long connection) {
+        Connection rejected = connections.remove(connection);
+        if (rejected != null) {
+            rejected.client.onRejected(process);
         }
     }
 
@@ -233,7 +233,7 @@ final class SimulatedConnections {
     void checkLeases() {
         for (var each : List.copyOf(connections.entrySet())) {
             SessionLease lease = lease(each.getValue());
-            if (lease != null && lease.isOver(process.nowNanos())) {
+            if (lease != null && lease.isExpired(process.nowNanos())) {
                 simulation.coverage.count(Coverage.Situation.LEASES_OVER);
                 close(each.getKey());
             }

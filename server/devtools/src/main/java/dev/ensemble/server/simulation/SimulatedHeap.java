@@ -91,7 +91,7 @@ final class SimulatedHeap {
                             before.heapBytes(),
                             applied.txn(),
                             limit);
-            case Txn.Refused(Code code) when code == Code.QUOTA_EXCEEDED ->
+            case Txn.Rejected(Code code) when code == Code.QUOTA_EXCEEDED ->
                     simulation.coverage.count(Coverage.Situation.WRITES_REFUSED_FOR_HEAP);
             default -> {}
         }

@@ -203,7 +203,7 @@ final class SimulatedNetwork {
             return;
         }
         // At most one of the two disks was rolled back.
-        if (refuses(low, high) || refuses(high, low)) {
+        if (rejects(low, high) || rejects(high, low)) {
             dialLater(pair);
             return;
         }
@@ -222,7 +222,7 @@ final class SimulatedNetwork {
     /// rolled back to an older copy.
     ///
     /// @return whether that is so, in which case the link is rejected
-    private boolean refuses(SimulatedProcess by, SimulatedProcess other) {
+    private boolean rejects(SimulatedProcess by, SimulatedProcess other) {
         long later = by.laterStartSeenOf(other);
         if (later != 0) {
             schedule.after(1, () -> other.submit(new Event.StaleDisk(by.myid(), later)));

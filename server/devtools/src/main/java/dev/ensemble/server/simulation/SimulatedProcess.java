@@ -681,7 +681,7 @@ final class SimulatedProcess {
             case Output.PeerEffect(Effect.External effect) -> perform(effect);
             case Output.Published published -> publish(published);
             case Output.TreeReplaced(Tree next) -> replaceTree(next);
-            case Output.ConnectRefused(long connection) -> connections.refuse(connection);
+            case Output.ConnectRejected(long connection) -> connections.reject(connection);
             case Output.Synced(long connection, long number) ->
                     connections.tell(connection, client -> client.onSynced(this, number));
             case Output.Close(long connection, String _) -> connections.close(connection);
@@ -714,13 +714,13 @@ final class SimulatedProcess {
     private void countAnswer(long requestId, AdminAnswer answer) {
         boolean transfer = (requestId & 1) == 0;
         switch (answer) {
-            case AdminAnswer.Refused _ ->
+            case AdminAnswer.Rejected _ ->
                     simulation.coverage.count(
                             transfer
                                     ? Coverage.Situation.HAND_OVERS_REFUSED
                                     : Coverage.Situation.MEMBERSHIP_REFUSED);
             // A leader that is to be removed first transfers leadership, which may fail as well.
-            case AdminAnswer.HandOverFailed _ ->
+            case AdminAnswer.TransferFailed _ ->
                     simulation.coverage.count(
                             transfer
                                     ? Coverage.Situation.HAND_OVERS_FAILED
@@ -730,10 +730,10 @@ final class SimulatedProcess {
                     simulation.coverage.count(Coverage.Situation.MEMBERSHIP_CHANGES_WITHOUT_LEADER);
                 }
             }
-            case AdminAnswer.HandedOver _,
+            case AdminAnswer.Transferred _,
                     AdminAnswer.MembershipChanged _,
                     AdminAnswer.Edited _,
-                    AdminAnswer.ClaimChanged _ -> {}
+                    AdminAnswer.TenantChanged _ -> {}
         }
     }
 
@@ -963,7 +963,7 @@ final class SimulatedProcess {
     }
 
     /// Flushes a committed configuration as soon as its log entry is on disk, as
-    /// `loop.StateFlusher` does.
+    /// `loop.Checkpointer` does.
     private void flushConfiguration(long zxid) {
         if (host.disk().durableEnd() >= zxid) {
             flush();

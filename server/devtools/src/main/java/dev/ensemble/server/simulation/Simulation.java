@@ -397,7 +397,7 @@ public final class Simulation {
                                 : FrameSizes.LIMITS),
                 recovered,
                 tree,
-                new RecentLog(recovered.stateZxid(), plan.keepEntries(), 1 << 20),
+                new RecentLog(recovered.checkpointZxid(), plan.keepEntries(), 1 << 20),
                 new TxnPreparer(
                         InjectedErrors.RULES, new TxnPreparer.Options(true, true, false, 1)),
                 AS_OBJECTS,

@@ -21,13 +21,13 @@ import java.util.Set;
 /// @param faultNanos mean time between faults
 /// @param weights relative frequency of each fault
 /// @param criticalPointCrashProbability probability of a crash at a critical point: when a message
-///     of discovery or synchronization is sent, or right after a batch is on disk
+///   of discovery or synchronization is sent, or right after a batch is on disk
 /// @param thinkNanos mean time between two requests of one client
 /// @param flushNanos mean time between two checkpoints of a member
 /// @param keepEntries log entries that members keep in memory for DIFF
 /// @param faultsDuringBootstrap whether faults begin before the ensemble has formed
 /// @param misleadingVoteProbability probability that a vote arrives with altered content; safety
-///     must not depend on the outcome of an election
+///   must not depend on the outcome of an election
 record SimulationPlan(
         int members,
         int clients,

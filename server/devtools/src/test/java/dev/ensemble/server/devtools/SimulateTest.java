@@ -56,7 +56,7 @@ final class SimulateTest {
     }
 
     @Test
-    void refusesZeroSeeds() {
+    void rejectsZeroSeeds() {
         assertEquals(2, simulate("--seeds", "0"));
         assertTrue(err.toString().contains("--seeds 0: at least 1"), err.toString());
     }

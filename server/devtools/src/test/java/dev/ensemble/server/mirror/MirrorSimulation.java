@@ -284,7 +284,7 @@ final class MirrorSimulation {
         }
         boolean isDone = serversStop ? cutWhenServersStop(mayFail) : cutWhileServersRun(mayFail);
         if (!isDone) {
-            world.meet(MirrorSituation.CUTS_REFUSED);
+            world.meet(MirrorSituation.CUTS_REJECTED);
             isDone = repair();
         }
         disk.crashAfter(Long.MAX_VALUE / 2);
@@ -404,7 +404,7 @@ final class MirrorSimulation {
                     return;
                 }
             }
-            result = SimulatedMirror.Answer.REFUSED;
+            result = SimulatedMirror.Answer.REJECTED;
         }
     }
 

@@ -51,17 +51,17 @@ final class MirrorSimulationTest {
                     (Logger) LoggerFactory.getLogger(MirrorFollower.class),
                     (Logger) LoggerFactory.getLogger(MirrorData.class));
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     private static Config config;
 
     @BeforeAll
     static void start() throws Exception {
-        Path file = folder.resolve("zoo.cfg");
+        Path file = directory.resolve("zoo.cfg");
         Files.writeString(
                 file,
                 "dataDir="
-                        + folder
+                        + directory
                         + "\nclientPort=2181\ntickTime=500\ninitLimit=10\nsyncLimit=4\n"
                         + "ensembleId=moved\nadmin.enableServer=false\n"
                         + "server.1=127.0.0.1:2889:3889\nserver.2=127.0.0.2:2889:3889\n"

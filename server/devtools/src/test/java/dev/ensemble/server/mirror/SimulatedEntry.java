@@ -51,7 +51,7 @@ final class SimulatedEntry {
                 new AppliedTxn(
                         Zxid.NONE,
                         new TxnHeader(0, 0, 0, 0, 0),
-                        new Txn.Refused(Code.OK),
+                        new Txn.Rejected(Code.OK),
                         tree,
                         List.of(),
                         new TxnResult.Failed(Code.OK)),

@@ -333,17 +333,17 @@ final class SimulatedLeadership {
             }
             case LeaderPackets.CLOSE_SESSION -> closeSession(session, request.cxid());
             case LeaderPackets.CREATE -> {
-                Code refusal = refusal(owner, session);
+                Code rejection = rejection(owner, session);
                 propose(
                         session,
                         request.cxid(),
-                        refusal == null ? create(request) : new Txn.Refused(refusal));
+                        rejection == null ? create(request) : new Txn.Rejected(rejection));
             }
             default -> throw new IllegalArgumentException("not simulated: " + request);
         }
     }
 
-    private @Nullable Code refusal(Object owner, long session) {
+    private @Nullable Code rejection(Object owner, long session) {
         if (proposed.tree().session(session) == null) {
             return Code.SESSION_EXPIRED;
         }
@@ -360,7 +360,7 @@ final class SimulatedLeadership {
             path += "%010d".formatted(LeaderPackets.created(outlook, parent));
         }
         return outlook.stat(path) != null
-                ? new Txn.Refused(Code.NODE_EXISTS)
+                ? new Txn.Rejected(Code.NODE_EXISTS)
                 : new Txn.Create(
                         path,
                         request.data(),

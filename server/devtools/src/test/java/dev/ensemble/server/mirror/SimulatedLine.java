@@ -22,7 +22,7 @@ final class SimulatedLine {
 
     /// @param meanNanos mean delay
     /// @param isBlocked whether nothing arrives now, since the network is partitioned or the other
-    ///     end is paused
+    ///   end is paused
     SimulatedLine(
             Schedule schedule, SeededRandom random, long meanNanos, BooleanSupplier isBlocked) {
         this.schedule = schedule;

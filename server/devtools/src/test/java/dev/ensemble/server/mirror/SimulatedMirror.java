@@ -64,7 +64,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
     enum Answer {
         DONE,
         STILL_RUNNING,
-        REFUSED,
+        REJECTED,
         ENDED
     }
 
@@ -292,7 +292,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
     /// Attempts a cutover, as `ensemble mirror cut` does. Called on the administrator's thread.
     ///
     /// @param waitNanos how long to wait for ZooKeeper to lose its quorum; 0 if its servers keep
-    ///     running without clients
+    ///   running without clients
     /// @param isWanted false once the administrator has interrupted the command
     CutAnswer cut(long waitNanos, BooleanSupplier isWanted) {
         if (isDead) {
@@ -311,7 +311,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
         MirrorFollower followed = follower;
         MirrorData stored = data;
         if (followed == null || stored == null) {
-            return new CutAnswer(Answer.REFUSED, "the mirror has just started");
+            return new CutAnswer(Answer.REJECTED, "the mirror has just started");
         }
         stored.store(followed.mirrored().tree());
         ObserverLink.Proposed proposed = null;
@@ -327,7 +327,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
         } catch (MirrorCut.StillRunningException e) {
             return new CutAnswer(Answer.STILL_RUNNING, "" + e.getMessage());
         } catch (MirrorCut.NotReadyException e) {
-            return new CutAnswer(Answer.REFUSED, "" + e.getMessage());
+            return new CutAnswer(Answer.REJECTED, "" + e.getMessage());
         }
         followed.end();
         while (following != null && following.isAlive()) {

@@ -158,7 +158,7 @@ final class SimulatedMirrorClients implements SimulatedClient.Port {
         for (MirrorConnection each : List.copyOf(connections.values())) {
             if (each.session != 0) {
                 each.lease.confirm(confirmedNanos);
-                if (needsLeases && each.lease.isOver(world.nowNanos())) {
+                if (needsLeases && each.lease.isExpired(world.nowNanos())) {
                     each.closeByServer();
                 } else {
                     each.lease.reported(world.nowNanos());
@@ -191,10 +191,10 @@ final class SimulatedMirrorClients implements SimulatedClient.Port {
                 List.copyOf(connections.values()).forEach(MirrorConnection::closeByServer);
                 tree = next;
             }
-            case Output.ConnectRefused(long id) -> {
-                MirrorConnection refused = connections.remove(id);
-                if (refused != null) {
-                    refused.toClient.send(() -> refused.client.onExpired(refused));
+            case Output.ConnectRejected(long id) -> {
+                MirrorConnection rejected = connections.remove(id);
+                if (rejected != null) {
+                    rejected.toClient.send(() -> rejected.client.onExpired(rejected));
                 }
             }
             case Output.LocalSessionAttached(long id, Session session) -> attach(id, session);
@@ -237,7 +237,7 @@ final class SimulatedMirrorClients implements SimulatedClient.Port {
         MirrorConnection to = connections.get(published.connection());
         if (to != null && published.number() != 0) {
             AppliedTxn applied = published.applied();
-            Code code = applied.txn() instanceof Txn.Refused(Code refusal) ? refusal : Code.OK;
+            Code code = applied.txn() instanceof Txn.Rejected(Code rejection) ? rejection : Code.OK;
             to.toClient.send(() -> to.client.onReply(to, published.number(), applied.zxid(), code));
             if (code == Code.OK) {
                 world.meet(MirrorSituation.WRITES_BY_THE_MIRROR);

@@ -161,7 +161,7 @@ final class SimulatedServerClients implements SimulatedClient.Port {
         switch (entry.applied().txn()) {
             case Txn.CreateSession(int timeout, var _) -> attach(connection, session, timeout);
             case Txn.CloseSession _ -> connection.closeByServer();
-            case Txn.Refused(Code code) -> reply(connection, entry, code);
+            case Txn.Rejected(Code code) -> reply(connection, entry, code);
             default -> {
                 world.meet(MirrorSituation.WRITES_BY_ZOOKEEPER);
                 reply(connection, entry, Code.OK);

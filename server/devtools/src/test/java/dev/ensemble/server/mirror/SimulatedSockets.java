@@ -97,10 +97,10 @@ final class SimulatedSockets implements ZooKeeperServers {
     }
 
     @Override
-    public EndWatch watch(List<Endpoint> clientPorts) {
+    public ExitWatch watch(List<Endpoint> clientPorts) {
         SimulatedThread waiting = SimulatedThread.current();
         var watch =
-                new EndWatch() {
+                new ExitWatch() {
                     private int ended =
                             (int)
                                     clientPorts.stream()

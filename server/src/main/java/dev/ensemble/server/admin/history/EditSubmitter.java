@@ -40,7 +40,7 @@ record EditSubmitter(
                 log(batch, edited.codes());
                 yield edited;
             }
-            case AdminAnswer.Refused refused -> throw new QueryFailure(409, refused.reason());
+            case AdminAnswer.Rejected rejected -> throw new QueryFailure(409, rejected.reason());
             case AdminAnswer.NotLeader notNow -> throw new QueryFailure(503, notNow.reason());
             case AdminAnswer other ->
                     throw new IllegalStateException("unexpected answer: " + other);

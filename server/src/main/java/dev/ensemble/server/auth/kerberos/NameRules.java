@@ -76,7 +76,7 @@ public final class NameRules {
 
     /// @param text the value of `security.auth_to_local`
     /// @throws IllegalArgumentException if a rule is invalid; the message names the rule and the
-    ///     reason
+    ///   reason
     public NameRules(String text, boolean removesHost, boolean removesRealm) {
         this.removesHost = removesHost;
         this.removesRealm = removesRealm;

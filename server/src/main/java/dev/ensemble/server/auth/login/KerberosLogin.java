@@ -43,7 +43,7 @@ public final class KerberosLogin implements SaslLogin {
 
     /// @param options options for the JDK's `Krb5LoginModule`
     /// @param server the servers' principal, in which `_HOST` is the dialed host. As in ZooKeeper,
-    ///     its realm is the one that `krb5.conf` maps that host to
+    ///   its realm is the one that `krb5.conf` maps that host to
     /// @param canonicalizesHost whether `_HOST` is resolved by a reverse DNS lookup
     public KerberosLogin(
             Map<String, String> options,

@@ -41,7 +41,7 @@ public final class LoginExchange {
     /// Exchanges tokens until both sides are done.
     ///
     /// @return false if the server ended the exchange early without an error, as a server without
-    ///     SASL does
+    ///   SASL does
     /// @throws SaslException if the login failed; the message names the cause
     public boolean run(Transport server) throws IOException {
         try {

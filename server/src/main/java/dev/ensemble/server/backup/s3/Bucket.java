@@ -63,7 +63,7 @@ public final class Bucket implements Closeable {
     /// @param endpoint null: Amazon's endpoint of the region
     /// @param pathStyle whether the bucket is in the path of a URL and not in its host name
     /// @param credentials directory with the files named above; null: the role that the environment
-    ///     names, see [WorkloadIdentity]
+    ///   names, see [WorkloadIdentity]
     public record Access(
             @Nullable URI endpoint, String region, boolean pathStyle, @Nullable Path credentials) {}
 
@@ -80,11 +80,11 @@ public final class Bucket implements Closeable {
     private static final Duration CONNECT = Duration.ofSeconds(10);
 
     /// How long the store may send nothing before an attempt fails.
-    private static final Duration SILENCE = Duration.ofSeconds(60);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     /// How long requests are retried once the store has responded, enough for its restart. If it
     /// has never responded, the address is more likely wrong.
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(3);
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final int NOT_IMPLEMENTED = 501;
@@ -108,7 +108,7 @@ public final class Bucket implements Closeable {
 
     /// Returns the bucket; does not check that it exists.
     public static Bucket of(String name, Access access) throws IOException {
-        return of(name, access, PART_BYTES, PATIENCE);
+        return of(name, access, PART_BYTES, RETRY_TIMEOUT);
     }
 
     /// Returns whether this process has a role, so that it needs no credentials directory.
@@ -119,9 +119,11 @@ public final class Bucket implements Closeable {
     static Bucket of(String name, Access access, long partBytes, Duration patience)
             throws IOException {
         var http =
-                UrlConnectionHttpClient.builder().connectionTimeout(CONNECT).socketTimeout(SILENCE);
-        Path folder = access.credentials();
-        TrustManager[] trusted = folder == null ? null : trusted(folder.resolve(TRUSTED));
+                UrlConnectionHttpClient.builder()
+                        .connectionTimeout(CONNECT)
+                        .socketTimeout(READ_TIMEOUT);
+        Path directory = access.credentials();
+        TrustManager[] trusted = directory == null ? null : trusted(directory.resolve(TRUSTED));
         if (trusted != null) {
             http.tlsTrustManagersProvider(() -> trusted);
         }
@@ -129,9 +131,9 @@ public final class Bucket implements Closeable {
                 S3Client.builder()
                         .httpClientBuilder(http)
                         .credentialsProvider(
-                                folder == null
+                                directory == null
                                         ? WorkloadIdentity.credentials(access.region())
-                                        : StaticCredentialsProvider.create(credentials(folder)))
+                                        : StaticCredentialsProvider.create(credentials(directory)))
                         .region(Region.of(access.region()))
                         .forcePathStyle(access.pathStyle())
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -146,10 +148,10 @@ public final class Bucket implements Closeable {
         return new Bucket(builder.build(), name, partBytes, patience);
     }
 
-    private static AwsCredentials credentials(Path folder) throws IOException {
-        String access = needed(folder.resolve(ACCESS_KEY));
-        String secret = needed(folder.resolve(SECRET_KEY));
-        String token = text(folder.resolve(SESSION_TOKEN));
+    private static AwsCredentials credentials(Path directory) throws IOException {
+        String access = needed(directory.resolve(ACCESS_KEY));
+        String secret = needed(directory.resolve(SECRET_KEY));
+        String token = text(directory.resolve(SESSION_TOKEN));
         return token == null
                 ? AwsBasicCredentials.create(access, secret)
                 : AwsSessionCredentials.create(access, secret, token);
@@ -201,8 +203,8 @@ public final class Bucket implements Closeable {
     }
 
     /// @throws StoreUnavailableException if the store does not respond, or reports that it is
-    ///     unavailable
-    private <T> T tell(String what, Call<T> call) throws IOException {
+    ///   unavailable
+    private <T> T callWithRetries(String what, Call<T> call) throws IOException {
         while (true) {
             try {
                 T result = attempt(what, call);
@@ -271,7 +273,7 @@ public final class Bucket implements Closeable {
     /// Returns -1 if there is no such object. Uses a list request, since its errors give the
     /// reason, unlike those of a HEAD request.
     private long size(String key) throws IOException {
-        return tell(
+        return callWithRetries(
                 "cannot be listed",
                 () ->
                         client
@@ -287,10 +289,10 @@ public final class Bucket implements Closeable {
 
     /// Returns the names of the objects in a directory, without its subdirectories.
     ///
-    /// @param folder empty, or ending with a slash
-    public List<String> names(String folder) throws IOException {
-        return entries(folder, "", Integer.MAX_VALUE).stream()
-                .filter(each -> !each.isFolder())
+    /// @param directory empty, or ending with a slash
+    public List<String> names(String directory) throws IOException {
+        return entries(directory, "", Integer.MAX_VALUE).stream()
+                .filter(each -> !each.isDirectory())
                 .map(Entry::name)
                 .toList();
     }
@@ -299,26 +301,26 @@ public final class Bucket implements Closeable {
     ///
     /// @param name its key relative to the parent directory, without a slash
     /// @param bytes 0 for a directory
-    public record Entry(String name, long bytes, boolean isFolder) {}
+    public record Entry(String name, long bytes, boolean isDirectory) {}
 
     /// Returns the objects and subdirectories in a directory, sorted by key.
     ///
-    /// @param folder empty, or ending with a slash
+    /// @param directory empty, or ending with a slash
     /// @param beginning prefix of their names
     /// @param most maximum number; the store is not asked for more
-    public List<Entry> entries(String folder, String beginning, int most) throws IOException {
-        return tell(
+    public List<Entry> entries(String directory, String beginning, int most) throws IOException {
+        return callWithRetries(
                 "cannot be listed",
                 () ->
                         client
                                 .listObjectsV2Paginator(request ->
                                         request.bucket(name)
-                                                .prefix(folder + beginning)
+                                                .prefix(directory + beginning)
                                                 .delimiter("/")
                                                 // The directory itself may be an object too.
                                                 .maxKeys(Math.min(most, PAGE - 1) + 1))
                                 .stream()
-                                .flatMap(page -> entries(page, folder.length()))
+                                .flatMap(page -> entries(page, directory.length()))
                                 .filter(each -> !each.name().isEmpty())
                                 .limit(most)
                                 .toList());
@@ -326,14 +328,14 @@ public final class Bucket implements Closeable {
 
     /// @param start length of the directory prefix that all keys share
     private static Stream<Entry> entries(ListObjectsV2Response page, int start) {
-        Stream<Entry> folders =
+        Stream<Entry> directories =
                 page.commonPrefixes().stream()
                         .map(CommonPrefix::prefix)
                         .map(each -> new Entry(each.substring(start, each.length() - 1), 0, true));
         Stream<Entry> objects =
                 page.contents().stream()
                         .map(each -> new Entry(each.key().substring(start), each.size(), false));
-        return Stream.concat(folders, objects).sorted(Comparator.comparing(Entry::name));
+        return Stream.concat(directories, objects).sorted(Comparator.comparing(Entry::name));
     }
 
     /// Returns the content of an object. If the connection breaks, reading resumes on a new one.
@@ -347,7 +349,7 @@ public final class Bucket implements Closeable {
                 this + "/" + key,
                 from,
                 (at, version) ->
-                        tell(
+                        callWithRetries(
                                 "cannot read " + key,
                                 () ->
                                         client.getObject(request ->
@@ -364,7 +366,7 @@ public final class Bucket implements Closeable {
     ///
     /// @param bytes maximum length
     public InputStream open(String key, int bytes) throws IOException {
-        return tell(
+        return callWithRetries(
                 "cannot read " + key,
                 () ->
                         client.getObject(request ->
@@ -372,14 +374,14 @@ public final class Bucket implements Closeable {
     }
 
     public void delete(String key) throws IOException {
-        tell(
+        callWithRetries(
                 "cannot delete " + key,
                 () -> client.deleteObject(request -> request.bucket(name).key(key)));
     }
 
     /// Replaces an object by an empty one.
     public void empty(String key) throws IOException {
-        tell(
+        callWithRetries(
                 "cannot write " + key,
                 () ->
                         client.putObject(
@@ -413,7 +415,7 @@ public final class Bucket implements Closeable {
     /// sent again.
     public void upload(Path file, String key) throws IOException {
         String upload =
-                tell(
+                callWithRetries(
                         "cannot write " + key,
                         () ->
                                 client.createMultipartUpload(request ->
@@ -423,7 +425,7 @@ public final class Bucket implements Closeable {
                                         .uploadId());
         try {
             List<CompletedPart> parts = sendParts(file, key, upload);
-            tell("cannot write " + key, () -> complete(key, upload, parts));
+            callWithRetries("cannot write " + key, () -> complete(key, upload, parts));
         } catch (IOException e) {
             abort(key, upload, e);
             throw e;
@@ -438,7 +440,7 @@ public final class Bucket implements Closeable {
             int number = parts.size() + 1;
             var part = new FilePart(file, at, Math.min(each, size - at));
             parts.add(
-                    tell(
+                    callWithRetries(
                             "cannot write part %d of %s".formatted(number, key),
                             () -> send(key, upload, number, part)));
         }

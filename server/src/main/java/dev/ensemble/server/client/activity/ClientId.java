@@ -12,7 +12,7 @@ import java.util.List;
 /// @param session 0 for several sessions
 /// @param address null for several addresses
 /// @param identity what the client has authenticated as, without password hashes; null if it is
-///     unauthenticated
+///   unauthenticated
 public record ClientId(long session, @Nullable String address, @Nullable String identity) {
     /// All clients that are not listed separately.
     public static final ClientId OTHERS = new ClientId(0, null, null);

@@ -71,8 +71,7 @@ public final class ConnectionActivity {
         usage.bytesOut += bytes;
         uncountedBytes = 0;
         if (lastRequestType != request.getClass()) {
-            lastRequestType =
-                    request.getClass(); // Storing a reference costs more than the check.
+            lastRequestType = request.getClass(); // Storing a reference costs more than the check.
         }
         wasLastReplyLarge = bytes > RequestSampler.LARGE_REPLY_BYTES;
         loop.sampler.offer(usage.client, request, bytes);
@@ -90,7 +89,7 @@ public final class ConnectionActivity {
     }
 
     /// Counts time for which the connection's requests waited for their fair share.
-    public void heldBack(long nanos) {
+    public void recordThrottled(long nanos) {
         usage().heldNanos += nanos;
     }
 

@@ -153,7 +153,7 @@ public final class LoopMemory {
     private ConnectionMemory.Holders holders() {
         return new ConnectionMemory.Holders(
                 open.stream()
-                        .map(each -> new ConnectionMemory.Holder(each, each.keptBytes()))
+                        .map(each -> new ConnectionMemory.Holder(each, each.longTermBytes()))
                         .toList(),
                 kept.closingBytes());
     }

@@ -138,7 +138,7 @@ public final class MemoryAccount {
         if (bytes <= 0) {
             loop.giveBack(loop.kept(), -bytes);
         } else if (!loop.tryKeep(bytes, isUsual ? Priority.ESSENTIALS : Priority.MORE_WATCHES)) {
-            owner().turnAway(keptBytes() + bytes);
+            owner().turnAway(longTermBytes() + bytes);
             return;
         }
         untilClosedBytes += bytes;
@@ -183,7 +183,7 @@ public final class MemoryAccount {
     }
 
     /// Returns the heap of the connection itself and of its watches.
-    public long keptBytes() {
+    public long longTermBytes() {
         return untilClosedBytes + watchBytes;
     }
 
@@ -300,7 +300,7 @@ public final class MemoryAccount {
         return CompletableFuture.runAsync(
                 () -> {
                     if (isOpen) {
-                        owner().turnAway(keptBytes());
+                        owner().turnAway(longTermBytes());
                     }
                 },
                 loop.thread());

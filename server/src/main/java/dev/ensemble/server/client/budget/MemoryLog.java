@@ -44,13 +44,13 @@ public final class MemoryLog {
 
     public void turnedAway(InetSocketAddress client, long session, MemoryAccount account) {
         line(nextDisconnectNanos, 100, client, session)
-                .addKeyValue("keptBytes", account.keptBytes())
+                .addKeyValue("keptBytes", account.longTermBytes())
                 .log("closing a client connection: no memory is left for it and its watches");
     }
 
     public void watchRejected(InetSocketAddress client, long session, MemoryAccount account) {
         line(nextWatchNanos, 10_000, client, session)
-                .addKeyValue("keptBytes", account.keptBytes())
+                .addKeyValue("keptBytes", account.longTermBytes())
                 .log("rejecting a watch: no memory is left for it");
     }
 

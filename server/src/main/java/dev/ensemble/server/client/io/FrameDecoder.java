@@ -28,7 +28,7 @@ public final class FrameDecoder {
         /// Inspects the first four bytes of a frame.
         ///
         /// @return false if they are not a valid length, in which case the receiver has handled
-        ///     them
+        ///   them
         boolean isFrame(ByteBuf in);
 
         /// Returns false if the frame has to wait for memory, and was not handled.

@@ -108,7 +108,7 @@ public final class OutputBuffer {
             return false;
         }
         unflushedBytes += capacity;
-        handOver();
+        handOff();
         piece = channel.alloc().ioBuffer(capacity, capacity);
         return true;
     }
@@ -134,7 +134,7 @@ public final class OutputBuffer {
         return held > MIN_PIECE_BYTES && held >= account.limits().windowBytes();
     }
 
-    private void handOver() {
+    private void handOff() {
         ByteBuf current = piece;
         if (current != null) {
             piece = null;
@@ -171,7 +171,7 @@ public final class OutputBuffer {
     public void flush() {
         fillWindow();
         while (unflushedBytes > 0 && drainingBytes == 0) {
-            handOver();
+            handOff();
             int flushed = unflushedBytes;
             unflushedBytes = 0;
             drainingBytes = flushed;
@@ -203,7 +203,7 @@ public final class OutputBuffer {
     public void flushAndClose() {
         flush();
         if (backlog.isEmpty()) {
-            handOver();
+            handOff();
             var _ =
                     channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
                             .addListener(ChannelFutureListener.CLOSE);
@@ -224,7 +224,7 @@ public final class OutputBuffer {
             flushAndClose();
             return;
         }
-        handOver();
+        handOff();
         var _ =
                 channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
                         .addListener(_ -> shutDownOutput(duplex));

@@ -108,7 +108,7 @@ public final class Client implements AutoCloseable {
     /// @param readOnly whether a member without a quorum is accepted, if it serves reads
     /// @param sasl the login on each new connection; null for none
     /// @param requiresSasl whether the session fails if there is no ticket, or the server ignores
-    ///     the login. A rejected login always fails it
+    ///   the login. A rejected login always fails it
     public record Options(
             @Nullable TlsDialer tls,
             boolean readOnly,

@@ -8,15 +8,15 @@ import java.util.List;
 /// File operations of the store on a member's data directory. A crash may happen before or after
 /// any of them.
 ///
-/// An interface, so that tests can use a disk that loses power; [FolderDisk] is the real one. Names
-/// are relative to the data directory, with `/` as separator. Written data survives a power loss
-/// only after [File#force], and created, renamed or deleted names only after [#syncFolder].
+/// An interface, so that tests can use a disk that loses power; [FileSystemDisk] is the real one.
+/// Names are relative to the data directory, with `/` as separator. Written data survives a power
+/// loss only after [File#force], and created, renamed or deleted names only after [#syncDirectory].
 public interface Disk extends Closeable {
     /// Name of the data directory itself.
     String ROOT = "";
 
     /// Returns the sorted names of the files in a directory; empty if it does not exist.
-    List<String> list(String folder) throws IOException;
+    List<String> list(String directory) throws IOException;
 
     /// Returns whether a file or directory exists.
     ///
@@ -24,7 +24,7 @@ public interface Disk extends Closeable {
     boolean exists(String name) throws IOException;
 
     /// Creates a directory if it does not exist.
-    void makeFolder(String name) throws IOException;
+    void makeDirectory(String name) throws IOException;
 
     /// Creates an empty file, replacing an existing one.
     File create(String name) throws IOException;
@@ -44,7 +44,7 @@ public interface Disk extends Closeable {
     void rename(String from, String to) throws IOException;
 
     /// Makes created, renamed and deleted names in a directory durable.
-    void syncFolder(String name) throws IOException;
+    void syncDirectory(String name) throws IOException;
 
     /// Returns the time since a file was last written to, by the wall clock; 0 if that time is in
     /// the future.
@@ -55,7 +55,7 @@ public interface Disk extends Closeable {
 
     /// Returns the free space for files in a directory in bytes. For [#ROOT], the free space of the
     /// fullest volume.
-    long freeBytes(String folder) throws IOException;
+    long freeBytes(String directory) throws IOException;
 
     /// Returns the size of the volume that [#freeBytes] reports for [#ROOT], in bytes.
     long totalBytes() throws IOException;

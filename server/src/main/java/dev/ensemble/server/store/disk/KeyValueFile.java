@@ -29,7 +29,7 @@ public record KeyValueFile(String name) {
             file.force();
         }
         disk.rename(name + TEMPORARY, name);
-        disk.syncFolder(name.substring(0, Math.max(0, name.lastIndexOf('/'))));
+        disk.syncDirectory(name.substring(0, Math.max(0, name.lastIndexOf('/'))));
     }
 
     /// Returns the text for these values, with version and checksum.
@@ -49,24 +49,25 @@ public record KeyValueFile(String name) {
 
     /// Returns the values in the file, without version and checksum.
     ///
-    /// @throws DamagedException if the file is corrupt
+    /// @throws CorruptDataException if the file is corrupt
     public Map<String, String> read(Disk disk) throws IOException {
         return parse(1, new String(disk.read(name), StandardCharsets.UTF_8));
     }
 
     /// Returns the values in a text made by [#bytes].
     ///
-    /// @throws DamagedException if the text is corrupt
+    /// @throws CorruptDataException if the text is corrupt
     public Map<String, String> parse(int version, String text) throws IOException {
         int last = checksumLine(text);
         if (last < 0) {
-            throw new DamagedException("the file " + name + " is corrupt: checksum mismatch");
+            throw new CorruptDataException("the file " + name + " is corrupt: checksum mismatch");
         }
         var values = new LinkedHashMap<String, String>();
         for (String line : text.substring(0, last).lines().toList()) {
             int space = line.indexOf(' ');
             if (space < 0) {
-                throw new DamagedException("the file " + name + " has an invalid line: " + line);
+                throw new CorruptDataException(
+                        "the file " + name + " has an invalid line: " + line);
             }
             values.put(line.substring(0, space), line.substring(space + 1));
         }
@@ -102,7 +103,7 @@ public record KeyValueFile(String name) {
         try {
             return Long.parseUnsignedLong(text(values, key), radix);
         } catch (NumberFormatException e) {
-            throw new DamagedException(
+            throw new CorruptDataException(
                     "the file " + name + " has no number for " + key + ": " + values, e);
         }
     }
@@ -110,7 +111,7 @@ public record KeyValueFile(String name) {
     public String text(Map<String, String> values, String key) throws IOException {
         String value = values.get(key);
         if (value == null) {
-            throw new DamagedException("the file " + name + " has no line for " + key);
+            throw new CorruptDataException("the file " + name + " has no line for " + key);
         }
         return value;
     }

@@ -6,16 +6,16 @@ import java.util.function.LongUnaryOperator;
 ///
 /// @param segmentBytes maximum size of a log segment; a single larger batch gets its own segment
 /// @param growBytes step by which a segment is extended with zeroes before it is written to, since
-///     a sync takes longer if the file grows
+///   a sync takes longer if the file grows
 /// @param batchBytes maximum size of a batch, which shares one fsync; a single larger transaction
-///     gets its own batch
+///   gets its own batch
 /// @param queueBytes size of the log thread's queue at which [LogWriter#isFull] becomes true
 /// @param retention how much of the log is kept although the checkpoint covers it
 /// @param reserveSegments number of segments whose disk space is reserved for a full disk
 /// @param trustEmptyLog whether an empty log directory beside a checkpoint means that the log
-///     volume was lost. Otherwise it is treated as an unmounted volume, and startup fails
+///   volume was lost. Otherwise it is treated as an unmounted volume, and startup fails
 /// @param alone whether there is no other voter to copy from, so that corrupt data is never
-///     discarded
+///   discarded
 /// @param memory how much of the heap the store may use
 
 public record StoreOptions(

@@ -3,8 +3,8 @@ package dev.ensemble.server.store.disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Thrown when the device cannot read a file. Unlike a [DamagedException], this may be temporary,
-/// so startup discards nothing because of it.
+/// Thrown when the device cannot read a file. Unlike a [CorruptDataException], this may be
+/// temporary, so startup discards nothing because of it.
 public final class UnreadableException extends IOException {
     private static final long serialVersionUID = 1;
 

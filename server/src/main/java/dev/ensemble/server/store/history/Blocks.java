@@ -1,6 +1,6 @@
 package dev.ensemble.server.store.history;
 
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.NoSpaceException;
 
@@ -67,7 +67,7 @@ final class Blocks {
         }
     }
 
-    /// Returns only bytes whose checksum matches, and throws [DamagedException] otherwise.
+    /// Returns only bytes whose checksum matches, and throws [CorruptDataException] otherwise.
     static final class Input extends InputStream {
         private final Disk.File file;
         private ByteBuffer block = ByteBuffer.allocate(0);
@@ -112,8 +112,8 @@ final class Blocks {
             return !ended;
         }
 
-        private DamagedException corrupt() {
-            return new DamagedException("corrupt block at byte " + position);
+        private CorruptDataException corrupt() {
+            return new CorruptDataException("corrupt block at byte " + position);
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.ensemble.server.store.history;
 
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.LogReader;
@@ -38,7 +38,7 @@ public final class HistoryView {
 
     private final Disk disk;
     private final UndoFiles files;
-    private final UndoFiles.Folders folders;
+    private final UndoFiles.Directories directories;
     private final OldVersions oldVersions;
     private final Tree stored;
     private final Tree tree;
@@ -57,11 +57,11 @@ public final class HistoryView {
         }
         this.disk = disk;
         this.files = files;
-        this.folders = files.folders();
+        this.directories = files.directories();
         this.oldVersions = oldVersions;
         this.stored = stored;
         this.tree = tree;
-        List<LogReader.Extent> log = new LogReader(disk, folders.log()).extents();
+        List<LogReader.Extent> log = new LogReader(disk, directories.log()).extents();
         this.logStart = log.isEmpty() ? stored.zxid() : log.getFirst().previous();
         files.chain(stored.zxid(), logStart)
                 .forEach(file -> intervals.add(new Interval(file.from(), file.to())));
@@ -138,9 +138,9 @@ public final class HistoryView {
             return;
         }
         var undo = new UndoFile(interval.from(), interval.to());
-        try (Disk.File file = disk.open(folders.state() + "/" + undo.name())) {
+        try (Disk.File file = disk.open(directories.state() + "/" + undo.name())) {
             undo.read(file, checked, out);
-        } catch (DamagedException | NoSuchFileException e) {
+        } catch (CorruptDataException | NoSuchFileException e) {
             throw lost(interval, "cannot read " + undo.name() + ": " + e.getMessage());
         }
     }
@@ -165,7 +165,7 @@ public final class HistoryView {
     ///
     /// @return false if a part of that log cannot be read
     public boolean read(long after, long through, Predicate<LogEntry> out) throws IOException {
-        try (var log = new LogReader(disk, folders.log(), ReadAheadFile::new)) {
+        try (var log = new LogReader(disk, directories.log(), ReadAheadFile::new)) {
             int bytes = 1; // Many callers need only the first entry.
             for (long at = after; at < through; bytes = READ_BYTES) {
                 stopCheck.run();
@@ -234,7 +234,7 @@ public final class HistoryView {
 
     /// Moves the beginning of history past an interval that cannot be read.
     private HistoryUnavailableException lost(Interval interval, String reason) throws IOException {
-        if (interval.from() == stored.zxid() || !folders.equals(files.folders())) {
+        if (interval.from() == stored.zxid() || !directories.equals(files.directories())) {
             return HistoryUnavailableException.temporary(reason + "; try again");
         }
         files.discard(new UndoFile(interval.from(), interval.to()), reason);

@@ -5,7 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.tree.StateChange;
 
@@ -100,13 +100,14 @@ record UndoFile(long from, long to) {
 
     /// Reports the entries whose path is wanted, in no particular order.
     ///
-    /// @throws DamagedException if the file is corrupt, or has a later format
+    /// @throws CorruptDataException if the file is corrupt, or has a later format
     void read(
             Disk.File file, Predicate<String> wanted, BiConsumer<String, @Nullable ZnodeState> out)
             throws IOException {
         var in = CodedInputStream.newInstance(new Blocks.Input(file));
         if (in.readUInt32() != VERSION || in.readFixed64() != from || in.readFixed64() != to) {
-            throw new DamagedException("unknown version, or the header does not match the name");
+            throw new CorruptDataException(
+                    "unknown version, or the header does not match the name");
         }
         List<Acl> acl = List.of();
         while (!in.isAtEnd()) {

@@ -55,8 +55,8 @@ public final class UndoFiles {
     private final Disk disk;
     private final LongSupplier storedZxid;
     private final Map<UndoFile, Long> sizes = new HashMap<>();
-    private String stateFolder;
-    private String logFolder;
+    private String stateDirectory;
+    private String logDirectory;
     private boolean listed;
     private volatile HistoryLimits limits = HistoryLimits.OFF;
     private volatile long lowWaterBytes;
@@ -65,10 +65,11 @@ public final class UndoFiles {
     private volatile long bytes;
 
     /// @param storedZxid returns the zxid of the checkpoint
-    public UndoFiles(Disk disk, String stateFolder, String logFolder, LongSupplier storedZxid) {
+    public UndoFiles(
+            Disk disk, String stateDirectory, String logDirectory, LongSupplier storedZxid) {
         this.disk = disk;
-        this.stateFolder = stateFolder;
-        this.logFolder = logFolder;
+        this.stateDirectory = stateDirectory;
+        this.logDirectory = logDirectory;
         this.storedZxid = storedZxid;
     }
 
@@ -122,26 +123,26 @@ public final class UndoFiles {
     }
 
     /// Restarts history in the directories of a snapshot, before the old ones are deleted.
-    public synchronized void moveTo(String newStateFolder, String newLogFolder) {
-        stateFolder = newStateFolder;
-        logFolder = newLogFolder;
+    public synchronized void moveTo(String newStateDirectory, String newLogDirectory) {
+        stateDirectory = newStateDirectory;
+        logDirectory = newLogDirectory;
         sizes.clear();
     }
 
     /// Moves the files into a directory that has the same checkpoint, before the old one is
     /// deleted. A failure only shortens history.
-    public synchronized void relocate(String newStateFolder) {
+    public synchronized void relocate(String newStateDirectory) {
         try {
-            for (String name : disk.list(stateFolder)) {
+            for (String name : disk.list(stateDirectory)) {
                 if (UndoFile.parse(name) != null) {
-                    disk.rename(stateFolder + "/" + name, newStateFolder + "/" + name);
+                    disk.rename(stateDirectory + "/" + name, newStateDirectory + "/" + name);
                 }
             }
-            disk.syncFolder(newStateFolder);
+            disk.syncDirectory(newStateDirectory);
         } catch (IOException e) {
             LOG.atWarn().log("history is shortened: cannot move an undo file: {}", e.toString());
         }
-        moveTo(newStateFolder, logFolder);
+        moveTo(newStateDirectory, logDirectory);
         listed = false;
     }
 
@@ -171,7 +172,7 @@ public final class UndoFiles {
         UndoFile file = UndoFile.parse(path.substring(path.lastIndexOf('/') + 1));
         if (file != null) {
             discard(file, reason);
-            disk.syncFolder(folders().state());
+            disk.syncDirectory(directories().state());
         }
     }
 
@@ -186,7 +187,7 @@ public final class UndoFiles {
     /// begins after it.
     public final class Recording implements PreviousZnodes {
         private final UndoFile range;
-        private final String folder = folders().state();
+        private final String directory = directories().state();
         private Disk.@Nullable File file;
         private UndoFile.@Nullable Writer writer;
 
@@ -194,8 +195,8 @@ public final class UndoFiles {
             this.range = range;
             try {
                 deleteAttemptsFrom(range.from());
-                long room = disk.freeBytes(folder) - checkpointBytes - lowWaterBytes / 4 * 5;
-                file = disk.create(folder + "/" + TEMPORARY);
+                long room = disk.freeBytes(directory) - checkpointBytes - lowWaterBytes / 4 * 5;
+                file = disk.create(directory + "/" + TEMPORARY);
                 writer = new UndoFile.Writer(range, file, Math.min(room, limits.bytesOn(disk)));
             } catch (IOException e) {
                 abandon(e);
@@ -219,8 +220,8 @@ public final class UndoFiles {
                 if (writer != null && file != null) {
                     long size = writer.finish();
                     file.close();
-                    disk.rename(folder + "/" + TEMPORARY, folder + "/" + range.name());
-                    add(folder, range, size);
+                    disk.rename(directory + "/" + TEMPORARY, directory + "/" + range.name());
+                    add(directory, range, size);
                 }
             } catch (IOException e) {
                 abandon(e);
@@ -236,7 +237,7 @@ public final class UndoFiles {
                 if (file != null) {
                     file.close();
                 }
-                disk.delete(folder + "/" + TEMPORARY);
+                disk.delete(directory + "/" + TEMPORARY);
             } catch (IOException e) {
                 LOG.atWarn().log("cannot delete an incomplete undo file: {}", e.toString());
             }
@@ -254,8 +255,8 @@ public final class UndoFiles {
         }
     }
 
-    private synchronized void add(String folder, UndoFile file, long size) {
-        if (folder.equals(stateFolder)) {
+    private synchronized void add(String directory, UndoFile file, long size) {
+        if (directory.equals(stateDirectory)) {
             sizes.put(file, Math.max(size, MIN_FILE_BYTES));
         }
     }
@@ -264,12 +265,12 @@ public final class UndoFiles {
         if (listed) {
             return;
         }
-        disk.delete(stateFolder + "/" + TEMPORARY);
-        for (String name : disk.list(stateFolder)) {
+        disk.delete(stateDirectory + "/" + TEMPORARY);
+        for (String name : disk.list(stateDirectory)) {
             UndoFile found = UndoFile.parse(name);
             if (found != null && found.from() < found.to()) {
                 try (Disk.File file = disk.open(path(found))) {
-                    add(stateFolder, found, file.size());
+                    add(stateDirectory, found, file.size());
                 }
             }
         }
@@ -280,10 +281,10 @@ public final class UndoFiles {
         return storedZxid.getAsLong();
     }
 
-    record Folders(String state, String log) {}
+    record Directories(String state, String log) {}
 
-    synchronized Folders folders() {
-        return new Folders(stateFolder, logFolder);
+    synchronized Directories directories() {
+        return new Directories(stateDirectory, logDirectory);
     }
 
     /// Returns the files that lead up to `zxid` without a gap, oldest first.
@@ -319,7 +320,7 @@ public final class UndoFiles {
     public synchronized boolean trim(int freeSegments) throws IOException {
         HistoryLimits wanted = limits;
         long stored = storedZxid.getAsLong();
-        List<LogReader.Extent> log = new LogReader(disk, logFolder).extents();
+        List<LogReader.Extent> log = new LogReader(disk, logDirectory).extents();
         var kept =
                 new ArrayDeque<>(chain(stored, log.isEmpty() ? stored : log.getFirst().previous()));
         long undoBytes = kept.stream().mapToLong(file -> sizes.getOrDefault(file, 0L)).sum();
@@ -392,6 +393,6 @@ public final class UndoFiles {
     }
 
     private String path(UndoFile file) {
-        return stateFolder + "/" + file.name();
+        return stateDirectory + "/" + file.name();
     }
 }

@@ -27,19 +27,19 @@ public final class DiskReserve {
     }
 
     /// Returns whether free space is so low that new segments should use the reserve.
-    private boolean isSpaceLow(String folder, long bytes) throws IOException {
-        return disk.freeBytes(folder) < bytes + 4L * options.growBytes();
+    private boolean isSpaceLow(String directory, long bytes) throws IOException {
+        return disk.freeBytes(directory) < bytes + 4L * options.growBytes();
     }
 
     /// Returns whether the next `bytes` should go into the reserve and fit into it.
-    boolean isNeeded(String folder, long bytes) throws IOException {
-        return isSpaceLow(folder, bytes) && find(folder, bytes) != null;
+    boolean isNeeded(String directory, long bytes) throws IOException {
+        return isSpaceLow(directory, bytes) && find(directory, bytes) != null;
     }
 
     /// Returns a file of the reserve with at least this size, or null.
-    private @Nullable String find(String folder, long bytes) throws IOException {
+    private @Nullable String find(String directory, long bytes) throws IOException {
         for (int i = options.reserveSegments() - 1; i >= 0; i--) {
-            String name = name(folder, i);
+            String name = name(directory, i);
             if (disk.exists(name) && size(name) >= bytes) {
                 return name;
             }
@@ -54,24 +54,24 @@ public final class DiskReserve {
     }
 
     /// Frees the reserve of a log that will not be written again.
-    public static void delete(Disk disk, String folder) throws IOException {
-        for (String name : disk.list(folder)) {
+    public static void delete(Disk disk, String directory) throws IOException {
+        for (String name : disk.list(directory)) {
             if (name.startsWith(PREFIX)) {
-                disk.delete(folder + "/" + name);
+                disk.delete(directory + "/" + name);
             }
         }
     }
 
-    private static String name(String folder, int number) {
-        return folder + "/" + PREFIX + number;
+    private static String name(String directory, int number) {
+        return directory + "/" + PREFIX + number;
     }
 
     /// Turns a file of the reserve into the file `name`, if space is low. The caller must sync the
     /// directory.
     ///
     /// @return whether this was done
-    boolean take(String folder, String name, long bytes) throws IOException {
-        String file = isSpaceLow(folder, bytes) ? find(folder, bytes) : null;
+    boolean take(String directory, String name, long bytes) throws IOException {
+        String file = isSpaceLow(directory, bytes) ? find(directory, bytes) : null;
         if (file == null) {
             return false;
         }
@@ -83,9 +83,9 @@ public final class DiskReserve {
     /// Makes sure that `bytes` can be written to other files. If space is missing, shortens a file
     /// of the reserve by exactly that amount, or deletes it if little would remain. Frees no more
     /// than needed, since other processes may use the space at once.
-    public void freeSpace(String folder, long bytes) throws IOException {
-        long missing = bytes - disk.freeBytes(folder);
-        String name = missing > 0 ? find(folder, 0) : null;
+    public void freeSpace(String directory, long bytes) throws IOException {
+        long missing = bytes - disk.freeBytes(directory);
+        String name = missing > 0 ? find(directory, 0) : null;
         if (name == null) {
             return;
         }
@@ -93,7 +93,7 @@ public final class DiskReserve {
         long left = size(name) - missing;
         if (left < options.growBytes()) {
             disk.delete(name);
-            disk.syncFolder(folder);
+            disk.syncDirectory(directory);
             return;
         }
         try (Disk.File file = disk.open(name)) {
@@ -103,10 +103,10 @@ public final class DiskReserve {
     }
 
     /// Returns the size of the reserve in bytes.
-    long bytes(String folder) throws IOException {
+    long bytes(String directory) throws IOException {
         long bytes = 0;
         for (int i = 0; i < options.reserveSegments(); i++) {
-            String name = name(folder, i);
+            String name = name(directory, i);
             bytes += disk.exists(name) ? size(name) : 0;
         }
         return bytes;
@@ -118,24 +118,24 @@ public final class DiskReserve {
     }
 
     /// Creates missing files, unless this would fill the disk.
-    void fill(String folder) throws IOException {
+    void fill(String directory) throws IOException {
         for (int i = 0; i < options.reserveSegments(); i++) {
-            String name = name(folder, i);
+            String name = name(directory, i);
             if (!isUnused(name)) {
                 disk.delete(name);
-                if (isSpaceLow(folder, options.segmentBytes())) {
+                if (isSpaceLow(directory, options.segmentBytes())) {
                     return;
                 }
                 allocate(name);
-                disk.syncFolder(folder);
+                disk.syncDirectory(directory);
             }
         }
-        complete = hasAllFiles(folder);
+        complete = hasAllFiles(directory);
     }
 
-    private boolean hasAllFiles(String folder) throws IOException {
+    private boolean hasAllFiles(String directory) throws IOException {
         for (int i = 0; i < options.reserveSegments(); i++) {
-            if (!isUnused(name(folder, i))) {
+            if (!isUnused(name(directory, i))) {
                 return false;
             }
         }

@@ -1,6 +1,6 @@
 package dev.ensemble.server.store.log;
 
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -36,27 +36,27 @@ public final class EndMarker implements Closeable {
     }
 
     /// Opens the file of a log for writing, and creates it if it is missing.
-    static EndMarker open(Disk disk, String folder) throws IOException {
-        String name = folder + "/" + NAME;
+    static EndMarker open(Disk disk, String directory) throws IOException {
+        String name = directory + "/" + NAME;
         if (disk.exists(name)) {
             return new EndMarker(disk.open(name));
         }
         var created = new EndMarker(disk.create(name));
-        disk.syncFolder(folder);
+        disk.syncDirectory(directory);
         return created;
     }
 
     /// Deletes the file of a log that is not open, if there is one. Durable when this returns.
-    public static void discard(Disk disk, String folder) throws IOException {
-        if (disk.exists(folder + "/" + NAME)) {
-            disk.delete(folder + "/" + NAME);
-            disk.syncFolder(folder);
+    public static void discard(Disk disk, String directory) throws IOException {
+        if (disk.exists(directory + "/" + NAME)) {
+            disk.delete(directory + "/" + NAME);
+            disk.syncDirectory(directory);
         }
     }
 
     /// Returns the content; null if the file is corrupt, or missing as in logs of earlier releases.
-    static @Nullable Content read(Disk disk, String folder) throws IOException {
-        return readFile(disk, folder + "/" + NAME);
+    static @Nullable Content read(Disk disk, String directory) throws IOException {
+        return readFile(disk, directory + "/" + NAME);
     }
 
     private static @Nullable Content readFile(Disk disk, String name) throws IOException {
@@ -71,12 +71,12 @@ public final class EndMarker implements Closeable {
 
     /// Reads the file of an open log from the device.
     ///
-    /// @throws DamagedException if it does not record at least `zxid`
+    /// @throws CorruptDataException if it does not record at least `zxid`
     public static void verify(Disk disk, String name, long zxid) throws IOException {
         disk.evictFromCache(name);
         Content found = readFile(disk, name);
         if (found == null || found.isClosed() || found.zxid() < zxid) {
-            throw new DamagedException("the file is corrupt, outdated or missing");
+            throw new CorruptDataException("the file is corrupt, outdated or missing");
         }
     }
 
@@ -84,8 +84,8 @@ public final class EndMarker implements Closeable {
     /// stays in use.
     ///
     /// @throws IOException if it is unknown whether the file was replaced
-    Optional<IOException> rewrite(Disk disk, String folder, long zxid) throws IOException {
-        String name = folder + "/" + NAME;
+    Optional<IOException> rewrite(Disk disk, String directory, long zxid) throws IOException {
+        String name = directory + "/" + NAME;
         try (var fresh = new EndMarker(disk.create(name + TEMPORARY))) {
             fresh.store(zxid, false);
             verify(disk, name + TEMPORARY, zxid);
@@ -94,7 +94,7 @@ public final class EndMarker implements Closeable {
         }
         file.close();
         disk.rename(name + TEMPORARY, name);
-        disk.syncFolder(folder);
+        disk.syncDirectory(directory);
         file = disk.open(name);
         return Optional.empty();
     }

@@ -32,7 +32,7 @@ public final class LogReader implements Closeable {
     public record Extent(long previous, long bytes) {}
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private final UnaryOperator<Disk.File> buffering;
     private final TxnCodec codec = new TxnCodec();
 
@@ -44,22 +44,22 @@ public final class LogReader implements Closeable {
     /// Zxid of the last entry before the batch at `offset`.
     private long lastZxid;
 
-    public LogReader(Disk disk, String folder) {
-        this(disk, folder, UnaryOperator.identity());
+    public LogReader(Disk disk, String directory) {
+        this(disk, directory, UnaryOperator.identity());
     }
 
     /// @param buffering wraps each segment whose entries are read
-    public LogReader(Disk disk, String folder, UnaryOperator<Disk.File> buffering) {
+    public LogReader(Disk disk, String directory, UnaryOperator<Disk.File> buffering) {
         this.buffering = buffering;
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /// Returns the segments that have a valid header, oldest first.
     public List<Extent> extents() throws IOException {
         var extents = new ArrayList<Extent>();
         for (String each : segments()) {
-            try (Disk.File segment = disk.open(folder + "/" + each)) {
+            try (Disk.File segment = disk.open(directory + "/" + each)) {
                 SegmentHeader header = header(segment);
                 if (header != null) {
                     extents.add(new Extent(header.previous(), segment.size()));
@@ -78,7 +78,7 @@ public final class LogReader implements Closeable {
         boolean reachesBack = false;
         List<String> names = segments();
         for (int i = names.size() - 1; i >= 0 && !reachesBack; i--) {
-            try (Disk.File each = disk.open(folder + "/" + names.get(i))) {
+            try (Disk.File each = disk.open(directory + "/" + names.get(i))) {
                 SegmentHeader header = header(each);
                 if (header == null) {
                     return -1;
@@ -110,7 +110,7 @@ public final class LogReader implements Closeable {
     }
 
     private List<String> segments() throws IOException {
-        return disk.list(folder).stream().filter(Segment::isName).toList();
+        return disk.list(directory).stream().filter(Segment::isName).toList();
     }
 
     private static @Nullable SegmentHeader header(Disk.File from) throws IOException {
@@ -138,7 +138,7 @@ public final class LogReader implements Closeable {
         close();
         String found = null;
         for (String each : segments()) {
-            try (Disk.File candidate = disk.open(folder + "/" + each)) {
+            try (Disk.File candidate = disk.open(directory + "/" + each)) {
                 SegmentHeader header = header(candidate);
                 if (header != null && header.previous() > after) {
                     break;
@@ -173,7 +173,7 @@ public final class LogReader implements Closeable {
 
     private boolean openSegment(String segment) throws IOException {
         close();
-        Disk.File opened = buffering.apply(disk.open(folder + "/" + segment));
+        Disk.File opened = buffering.apply(disk.open(directory + "/" + segment));
         SegmentHeader header = header(opened);
         if (header == null) {
             opened.close();

@@ -2,7 +2,7 @@ package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.log.LogFormat.BatchHeader;
 import dev.ensemble.server.store.log.LogFormat.SegmentHeader;
@@ -46,7 +46,7 @@ public final class LogScan {
     private static final int MAX_DEFECTS = 10;
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private final long after;
     private final Visitor visitor;
     private final List<Segment> allSegments = new ArrayList<>();
@@ -77,37 +77,37 @@ public final class LogScan {
     /// Number of defects before the first intact batch of a log without a base; otherwise 0.
     private int leadingDefects;
 
-    private LogScan(Disk disk, String folder, long after, Visitor visitor) {
+    private LogScan(Disk disk, String directory, long after, Visitor visitor) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.after = after;
         this.visitor = visitor;
         this.end = after;
         this.provenZxid = after; // The checkpoint is never ahead of the log (safety rule 2).
     }
 
-    /// Reads the log in `folder`.
+    /// Reads the log in `directory`.
     ///
     /// @param after zxid of the checkpoint. Segments without later entries are not read
-    public static LogScan read(Disk disk, String folder, long after, Visitor visitor)
+    public static LogScan read(Disk disk, String directory, long after, Visitor visitor)
             throws IOException {
-        var scan = new LogScan(disk, folder, after, visitor);
+        var scan = new LogScan(disk, directory, after, visitor);
         scan.run(true);
         return scan;
     }
 
     /// Reads the log like [#read], including the segments that the checkpoint covers.
-    public static LogScan readAll(Disk disk, String folder, long after, Visitor visitor)
+    public static LogScan readAll(Disk disk, String directory, long after, Visitor visitor)
             throws IOException {
-        var scan = new LogScan(disk, folder, after, visitor);
+        var scan = new LogScan(disk, directory, after, visitor);
         scan.run(false);
         return scan;
     }
 
     /// Returns the zxid before the first batch header of a log, or else its base, or else 0.
-    public static long firstZxid(Disk disk, String folder) throws IOException {
-        for (String name : SegmentFile.names(disk, folder)) {
-            try (SegmentFile file = SegmentFile.open(disk, folder, name)) {
+    public static long firstZxid(Disk disk, String directory) throws IOException {
+        for (String name : SegmentFile.names(disk, directory)) {
+            try (SegmentFile file = SegmentFile.open(disk, directory, name)) {
                 BatchHeader first = file.nextHeader(LogFormat.SEGMENT_HEADER_BYTES);
                 if (first != null) {
                     return first.previous();
@@ -115,20 +115,20 @@ public final class LogScan {
             }
         }
         try {
-            return TxnLog.base(disk, folder);
-        } catch (DamagedException _) {
+            return TxnLog.base(disk, directory);
+        } catch (CorruptDataException _) {
             return Zxid.NONE;
         }
     }
 
     private void run(boolean skipsCovered) throws IOException {
-        marker = EndMarker.read(disk, folder);
+        marker = EndMarker.read(disk, directory);
         hasBase = readBase();
-        List<String> names = SegmentFile.names(disk, folder);
+        List<String> names = SegmentFile.names(disk, directory);
         for (int i = 0; i < names.size(); i++) {
             SegmentHeader next =
                     skipsCovered && i + 1 < names.size() ? header(names.get(i + 1)) : null;
-            try (SegmentFile file = SegmentFile.open(disk, folder, names.get(i))) {
+            try (SegmentFile file = SegmentFile.open(disk, directory, names.get(i))) {
                 if (next != null && next.previous() <= after && end == after && !hasGap) {
                     skipSegment(names.get(i), file, next.previous());
                 } else {
@@ -140,22 +140,22 @@ public final class LogScan {
         provenZxid = Math.max(provenZxid, readableZxid);
         provenZxid = Math.max(provenZxid, marker == null ? 0 : marker.zxid());
         if (provenZxid > readableZxid) {
-            addDefect(folder + " lacks its end, up to " + Zxid.text(provenZxid));
+            addDefect(directory + " lacks its end, up to " + Zxid.text(provenZxid));
         }
     }
 
     private boolean readBase() throws IOException {
         try {
-            readableZxid = TxnLog.base(disk, folder);
+            readableZxid = TxnLog.base(disk, directory);
             return true;
-        } catch (DamagedException e) {
+        } catch (CorruptDataException e) {
             addDefect(String.valueOf(e.getMessage()));
             return false;
         }
     }
 
     private @Nullable SegmentHeader header(String name) throws IOException {
-        try (SegmentFile file = SegmentFile.open(disk, folder, name)) {
+        try (SegmentFile file = SegmentFile.open(disk, directory, name)) {
             return file.header();
         }
     }
@@ -224,7 +224,7 @@ public final class LogScan {
             hasGap = true;
             addDefect(
                     "%s lacks the transactions after %s up to %s"
-                            .formatted(folder, Zxid.text(end), Zxid.text(header.previous())));
+                            .formatted(directory, Zxid.text(end), Zxid.text(header.previous())));
         }
         if (continues || isCovered) {
             segment.last = batch.lastZxid();
@@ -237,7 +237,7 @@ public final class LogScan {
             throws IOException {
         // A reserve file that became a segment may have any size, but then zeroes follow the data.
         if (isLast && file.size() % ALLOCATION_UNIT != 0 && isCutInside(file, validEnd)) {
-            addDefect(folder + "/" + name + " is truncated at byte " + file.size());
+            addDefect(directory + "/" + name + " is truncated at byte " + file.size());
             hasInvalidTail = true;
         } else if (file.endOfData(validEnd) > validEnd) {
             addInvalidData(name, validEnd);
@@ -251,7 +251,7 @@ public final class LogScan {
     }
 
     private void addInvalidData(String name, long offset) {
-        addDefect(folder + "/" + name + " has invalid data at byte " + offset);
+        addDefect(directory + "/" + name + " has invalid data at byte " + offset);
     }
 
     private void addDefect(String text) {
@@ -302,8 +302,8 @@ public final class LogScan {
     }
 
     /// Returns the directory of the log.
-    public String folder() {
-        return folder;
+    public String directory() {
+        return directory;
     }
 
     /// Returns the segments up to the one in which the log ends. Empty if no batch leads up to or

@@ -30,16 +30,16 @@ public final class LogSearch {
     /// there is none. The previous zxid is lower if a later epoch has replaced the entry `after`.
     ///
     /// @param bytes approximate size of the run
-    public static @Nullable Run after(Disk disk, String folder, long after, int bytes)
+    public static @Nullable Run after(Disk disk, String directory, long after, int bytes)
             throws IOException {
-        List<String> names = SegmentFile.names(disk, folder);
+        List<String> names = SegmentFile.names(disk, directory);
         String next = Segment.name(after + 1);
         // The entry is in the last segment that begins at or before it, or it is the first of the
         // next segment if it has a later epoch.
         int begun = (int) names.stream().filter(name -> name.compareTo(next) <= 0).count();
         for (String name :
                 names.subList(Math.max(0, begun - 1), Math.min(names.size(), begun + 1))) {
-            try (SegmentFile file = SegmentFile.open(disk, folder, name)) {
+            try (SegmentFile file = SegmentFile.open(disk, directory, name)) {
                 Run run = read(file, after, bytes);
                 if (run != null) {
                     return run;

@@ -1,7 +1,7 @@
 package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.log.LogFormat.BatchHeader;
 import dev.ensemble.server.store.log.LogFormat.SegmentHeader;
@@ -36,10 +36,10 @@ public final class SegmentCheck {
     }
 
     /// @param pace called with the size of each read in bytes
-    /// @throws DamagedException if the segment is corrupt
-    public static void verify(Disk disk, String folder, Expected segment, LongConsumer pace)
+    /// @throws CorruptDataException if the segment is corrupt
+    public static void verify(Disk disk, String directory, Expected segment, LongConsumer pace)
             throws IOException {
-        String name = folder + "/" + segment.name;
+        String name = directory + "/" + segment.name;
         disk.evictFromCache(name);
         try (Disk.File file = disk.open(name)) {
             new SegmentCheck(file, pace).verify(segment);
@@ -49,7 +49,7 @@ public final class SegmentCheck {
     private void verify(Expected segment) throws IOException {
         SegmentHeader header = SegmentHeader.parse(read(0, LogFormat.SEGMENT_HEADER_BYTES));
         if (header == null || header.id() != segment.id || header.previous() != segment.previous) {
-            throw new DamagedException("the segment's header is corrupt");
+            throw new CorruptDataException("the segment's header is corrupt");
         }
         long offset = LogFormat.SEGMENT_HEADER_BYTES;
         for (long last = segment.previous; last < segment.last; ) {
@@ -86,8 +86,8 @@ public final class SegmentCheck {
         return last;
     }
 
-    private static DamagedException corrupt(long offset, long after) {
-        return new DamagedException(
+    private static CorruptDataException corrupt(long offset, long after) {
+        return new CorruptDataException(
                 "the batch at byte "
                         + offset
                         + ", after "

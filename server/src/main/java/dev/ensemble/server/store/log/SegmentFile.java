@@ -46,8 +46,8 @@ final class SegmentFile implements Closeable {
         }
     }
 
-    static SegmentFile open(Disk disk, String folder, String name) throws IOException {
-        Disk.File file = disk.open(folder + "/" + name);
+    static SegmentFile open(Disk disk, String directory, String name) throws IOException {
+        Disk.File file = disk.open(directory + "/" + name);
         try {
             return new SegmentFile(file);
         } catch (IOException | RuntimeException e) {
@@ -57,8 +57,8 @@ final class SegmentFile implements Closeable {
     }
 
     /// Returns the names of the segments in a directory, oldest first.
-    static List<String> names(Disk disk, String folder) throws IOException {
-        return disk.list(folder).stream().filter(Segment::isName).toList();
+    static List<String> names(Disk disk, String directory) throws IOException {
+        return disk.list(directory).stream().filter(Segment::isName).toList();
     }
 
     /// Returns the segment's header; null if it is corrupt or incomplete.

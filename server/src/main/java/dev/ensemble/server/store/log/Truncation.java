@@ -1,7 +1,7 @@
 package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.Zeroes;
 import dev.ensemble.server.store.log.LogFormat.BatchHeader;
@@ -43,15 +43,15 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
     /// Returns the truncation that removes all entries after `zxid`.
     ///
     /// @param zxid not lower than the base of the log
-    /// @throws DamagedException if the new end of the log is corrupt, and the checkpoint does not
-    ///     cover it
+    /// @throws CorruptDataException if the new end of the log is corrupt, and the checkpoint does
+    ///   not cover it
     static Truncation of(
-            Disk disk, String folder, List<Segment> segments, long zxid, long checkpointZxid)
+            Disk disk, String directory, List<Segment> segments, long zxid, long checkpointZxid)
             throws IOException {
         for (Segment segment : segments.reversed()) {
             if (segment.previous < zxid) {
                 SegmentFile.Batch batch;
-                try (SegmentFile file = SegmentFile.open(disk, folder, segment.name)) {
+                try (SegmentFile file = SegmentFile.open(disk, directory, segment.name)) {
                     BatchHeader header = file.headerBeforeEntryAfter(zxid - 1);
                     batch = header == null ? null : file.batch(header);
                 }
@@ -61,12 +61,12 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
                     // begins after it keeps no entry, and the entry before it is the new end.
                     return cut.count() > 0
                             ? cut
-                            : of(disk, folder, segments, cut.last(), checkpointZxid);
+                            : of(disk, directory, segments, cut.last(), checkpointZxid);
                 }
                 if (zxid > checkpointZxid) {
-                    throw new DamagedException(
+                    throw new CorruptDataException(
                             "the log is corrupt: %s/%s lacks the transaction %s"
-                                    .formatted(folder, segment.name, Zxid.text(zxid)));
+                                    .formatted(directory, segment.name, Zxid.text(zxid)));
                 }
                 break;
             }
@@ -106,43 +106,43 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
     }
 
     /// Stores the record. From here on the truncation will be carried out, even after a crash.
-    void store(Disk disk, String folder) throws IOException {
+    void store(Disk disk, String directory) throws IOException {
         byte[] name = segment.getBytes(StandardCharsets.US_ASCII);
         var record = ByteBuffer.allocate(FIXED_BYTES + name.length + batch.length);
         record.putInt(MAGIC).putLong(offset).putLong(last).putInt(name.length);
         record.putInt(batch.length).put(name).put(batch);
         record.putInt(LogFormat.checksum(record, 0, record.position()));
-        try (Disk.File file = disk.create(folder + "/" + TEMPORARY)) {
+        try (Disk.File file = disk.create(directory + "/" + TEMPORARY)) {
             file.write(0, record.flip());
             file.force();
         }
-        disk.rename(folder + "/" + TEMPORARY, folder + "/" + FILE);
-        disk.syncFolder(folder);
+        disk.rename(directory + "/" + TEMPORARY, directory + "/" + FILE);
+        disk.syncDirectory(directory);
     }
 
     /// Carries out a stored truncation, if there is one, and deletes its record.
-    public static void finish(Disk disk, String folder) throws IOException {
-        disk.delete(folder + "/" + TEMPORARY);
-        if (disk.exists(folder + "/" + FILE)) {
+    public static void finish(Disk disk, String directory) throws IOException {
+        disk.delete(directory + "/" + TEMPORARY);
+        if (disk.exists(directory + "/" + FILE)) {
             // Without a valid record the log stays as it is. Its marker already names the new end,
             // so a scan notices if entries that had to remain are missing.
-            Truncation stored = read(disk, folder);
+            Truncation stored = read(disk, directory);
             if (stored != null) {
-                stored.perform(disk, folder);
+                stored.perform(disk, directory);
             }
-            disk.delete(folder + "/" + FILE);
+            disk.delete(directory + "/" + FILE);
             // Must precede any append: redoing the truncation later would remove new entries.
-            disk.syncFolder(folder);
+            disk.syncDirectory(directory);
         }
     }
 
     /// Returns whether there is a truncation that was not finished.
-    public static boolean isPending(Disk disk, String folder) throws IOException {
-        return disk.exists(folder + "/" + FILE);
+    public static boolean isPending(Disk disk, String directory) throws IOException {
+        return disk.exists(directory + "/" + FILE);
     }
 
-    private static @Nullable Truncation read(Disk disk, String folder) throws IOException {
-        var record = ByteBuffer.wrap(disk.read(folder + "/" + FILE));
+    private static @Nullable Truncation read(Disk disk, String directory) throws IOException {
+        var record = ByteBuffer.wrap(disk.read(directory + "/" + FILE));
         int body = record.limit() - 4;
         if (record.limit() < FIXED_BYTES
                 || record.getInt(body) != LogFormat.checksum(record, 0, body)
@@ -157,21 +157,21 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
         return new Truncation(new String(name, StandardCharsets.US_ASCII), offset, batch, last);
     }
 
-    private void perform(Disk disk, String folder) throws IOException {
-        for (String name : disk.list(folder)) {
+    private void perform(Disk disk, String directory) throws IOException {
+        for (String name : disk.list(directory)) {
             if (Segment.isName(name) && name.compareTo(segment) > 0) {
-                disk.delete(folder + "/" + name);
+                disk.delete(directory + "/" + name);
             }
         }
-        disk.syncFolder(folder);
+        disk.syncDirectory(directory);
         if (segment.isEmpty()) {
-            TxnLog.storeBase(disk, folder, last);
+            TxnLog.storeBase(disk, directory, last);
             return;
         }
-        if (!disk.exists(folder + "/" + segment)) {
+        if (!disk.exists(directory + "/" + segment)) {
             return; // The scan that follows reports it.
         }
-        try (Disk.File file = disk.open(folder + "/" + segment)) {
+        try (Disk.File file = disk.open(directory + "/" + segment)) {
             long size = file.size();
             file.write(offset, ByteBuffer.wrap(batch));
             // Written even if the file seems to contain zeroes already: after a failed sync it may

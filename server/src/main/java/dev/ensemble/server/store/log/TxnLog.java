@@ -1,7 +1,7 @@
 package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreOptions;
@@ -32,7 +32,7 @@ public final class TxnLog implements Closeable {
     private static final int BUFFER_BYTES = 256 << 10;
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private final StoreOptions options;
     private final LongSupplier randomIds;
     private final List<Segment> segments = new ArrayList<>();
@@ -62,18 +62,18 @@ public final class TxnLog implements Closeable {
 
     private TxnLog(
             Disk disk,
-            String folder,
+            String directory,
             StoreOptions options,
             LongSupplier randomIds,
             LogMetrics metrics)
             throws IOException {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.options = options;
         this.randomIds = randomIds;
         this.metrics = metrics;
         this.reserve = new DiskReserve(disk, options);
-        this.marker = EndMarker.open(disk, folder);
+        this.marker = EndMarker.open(disk, directory);
     }
 
     /// Creates an empty log in a new directory.
@@ -82,18 +82,18 @@ public final class TxnLog implements Closeable {
     /// @param randomIds source of random ids for segments
     public static TxnLog create(
             Disk disk,
-            String folder,
+            String directory,
             long base,
             StoreOptions options,
             LongSupplier randomIds,
             LogMetrics metrics)
             throws IOException {
-        disk.delete(folder);
-        disk.makeFolder(folder);
-        var log = new TxnLog(disk, folder, options, randomIds, metrics);
-        storeBase(disk, folder, base);
+        disk.delete(directory);
+        disk.makeDirectory(directory);
+        var log = new TxnLog(disk, directory, options, randomIds, metrics);
+        storeBase(disk, directory, base);
         log.marker.store(base, false);
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         log.base = base;
         log.end = base;
         return log;
@@ -111,10 +111,10 @@ public final class TxnLog implements Closeable {
             LongSupplier randomIds,
             LogMetrics metrics)
             throws IOException {
-        if (!disk.exists(scan.folder())) {
-            return create(disk, scan.folder(), scan.end(), options, randomIds, metrics);
+        if (!disk.exists(scan.directory())) {
+            return create(disk, scan.directory(), scan.end(), options, randomIds, metrics);
         }
-        var log = new TxnLog(disk, scan.folder(), options, randomIds, metrics);
+        var log = new TxnLog(disk, scan.directory(), options, randomIds, metrics);
         try {
             log.beginOperation();
             log.resume(scan, keepIn);
@@ -126,17 +126,17 @@ public final class TxnLog implements Closeable {
         }
     }
 
-    /// Returns the base of the log in `folder`.
-    public static long base(Disk disk, String folder) throws IOException {
-        var file = new KeyValueFile(folder + "/" + BASE);
+    /// Returns the base of the log in `directory`.
+    public static long base(Disk disk, String directory) throws IOException {
+        var file = new KeyValueFile(directory + "/" + BASE);
         if (!disk.exists(file.name())) {
-            throw new DamagedException("the file " + file.name() + " is missing");
+            throw new CorruptDataException("the file " + file.name() + " is missing");
         }
         return file.number(file.read(disk), BASE, 16);
     }
 
-    static void storeBase(Disk disk, String folder, long zxid) throws IOException {
-        new KeyValueFile(folder + "/" + BASE).write(disk, Map.of(BASE, Long.toHexString(zxid)));
+    static void storeBase(Disk disk, String directory, long zxid) throws IOException {
+        new KeyValueFile(directory + "/" + BASE).write(disk, Map.of(BASE, Long.toHexString(zxid)));
     }
 
     private void resume(LogScan scan, @Nullable String keepIn) throws IOException {
@@ -147,9 +147,9 @@ public final class TxnLog implements Closeable {
             keepRemainder(scan, keepIn);
         }
         for (String name : scan.laterSegments().reversed()) {
-            disk.delete(folder + "/" + name);
+            disk.delete(directory + "/" + name);
         }
-        disk.syncFolder(folder);
+        disk.syncDirectory(directory);
         resumeBase();
         BatchHeader last = scan.lastBatch();
         if (last != null) {
@@ -161,28 +161,28 @@ public final class TxnLog implements Closeable {
     /// Saves everything after the end of the log: whole segments are moved, and the rest of the
     /// last one is copied into a sparse file.
     private void keepRemainder(LogScan scan, String keepIn) throws IOException {
-        disk.makeFolder(keepIn);
-        disk.syncFolder(Disk.ROOT);
+        disk.makeDirectory(keepIn);
+        disk.syncDirectory(Disk.ROOT);
         if (scan.lastBatch() != null) {
             copyRemainder(segments.getLast(), keepIn, scan.readableZxid() > end);
         }
         for (String name : scan.laterSegments().reversed()) {
-            disk.rename(folder + "/" + name, keepIn + "/" + name);
+            disk.rename(directory + "/" + name, keepIn + "/" + name);
         }
-        disk.syncFolder(keepIn);
+        disk.syncDirectory(keepIn);
     }
 
     /// @param mayBeIntact whether the remainder may have intact batches. Otherwise it has nothing
-    ///     to recover, and is skipped on a full disk so that the member can start
+    ///   to recover, and is skipped on a full disk so that the member can start
     private void copyRemainder(Segment segment, String keepIn, boolean mayBeIntact)
             throws IOException {
-        try (SegmentFile from = SegmentFile.open(disk, folder, segment.name)) {
+        try (SegmentFile from = SegmentFile.open(disk, directory, segment.name)) {
             long to = from.endOfData(segment.end);
             long needed = from.size() + options.growBytes(); // The copy may not be sparse.
-            if (to == segment.end || (!mayBeIntact && disk.freeBytes(folder) < needed)) {
+            if (to == segment.end || (!mayBeIntact && disk.freeBytes(directory) < needed)) {
                 return;
             }
-            reserve.freeSpace(folder, needed);
+            reserve.freeSpace(directory, needed);
             try (Disk.File copy = disk.create(keepIn + "/" + segment.name)) {
                 from.copy(0, LogFormat.SEGMENT_HEADER_BYTES, copy);
                 from.copy(segment.end, to, copy);
@@ -196,14 +196,14 @@ public final class TxnLog implements Closeable {
     private void resumeBase() throws IOException {
         base = segments.isEmpty() ? end : segments.getFirst().previous;
         try {
-            long stored = base(disk, folder);
+            long stored = base(disk, directory);
             if (stored == base || (stored < base && !segments.isEmpty())) {
                 return;
             }
-        } catch (DamagedException _) {
+        } catch (CorruptDataException _) {
             // The scan has reported it.
         }
-        storeBase(disk, folder, base);
+        storeBase(disk, directory, base);
     }
 
     /// Prepares the last segment for further writes: replaces an incomplete last write by zeroes,
@@ -232,7 +232,7 @@ public final class TxnLog implements Closeable {
     }
 
     private void openActive() throws IOException {
-        active = disk.open(folder + "/" + segments.getLast().name);
+        active = disk.open(directory + "/" + segments.getLast().name);
         allocatedBytes = active.size();
     }
 
@@ -265,7 +265,7 @@ public final class TxnLog implements Closeable {
 
     /// See [EndMarker#rewrite].
     public Optional<IOException> rewriteEndMarker() throws IOException {
-        return marker.rewrite(disk, folder, end);
+        return marker.rewrite(disk, directory, end);
     }
 
     /// Makes the next batch start a new segment.
@@ -281,7 +281,7 @@ public final class TxnLog implements Closeable {
         beginOperation();
         if (end <= zxid) {
             closeActive();
-            storeBase(disk, folder, end);
+            storeBase(disk, directory, end);
             base = end;
         }
         while (!segments.isEmpty() && segments.getFirst().last <= zxid) {
@@ -315,7 +315,7 @@ public final class TxnLog implements Closeable {
         if (segment == null
                 || active == null
                 || segment.end + bytes > options.segmentBytes()
-                || (segment.end + bytes > allocatedBytes && reserve.isNeeded(folder, bytes))) {
+                || (segment.end + bytes > allocatedBytes && reserve.isNeeded(directory, bytes))) {
             startSegment(entries, length, newCommitted);
             marker.store(last, false); // Reveals a lost last segment, even after a power loss.
         } else {
@@ -360,12 +360,12 @@ public final class TxnLog implements Closeable {
         ensureBuffer(start + LogFormat.batchBytes(length));
         new SegmentHeader(segment.id, end).put(buffer);
         putBatch(new BatchHeader(segment.id, start, 0, end, newCommitted, 0, length, 0), entries);
-        String name = folder + "/" + segment.name;
-        active = reserve.take(folder, name, segment.end) ? disk.open(name) : disk.create(name);
+        String name = directory + "/" + segment.name;
+        active = reserve.take(directory, name, segment.end) ? disk.open(name) : disk.create(name);
         allocatedBytes = active.size();
         write(active, 0, segment.end);
         // Makes the name of the new file durable.
-        disk.syncFolder(folder);
+        disk.syncDirectory(directory);
         segments.add(segment);
     }
 
@@ -429,7 +429,7 @@ public final class TxnLog implements Closeable {
     /// Removes all entries after `zxid` and overwrites them with zeroes. Durable when this returns.
     ///
     /// @throws IllegalStateException if committed entries would be removed, or `zxid` is before the
-    ///     log
+    ///   log
     public void truncate(long zxid, long checkpointZxid) throws IOException {
         if (zxid >= end) {
             return;
@@ -450,10 +450,10 @@ public final class TxnLog implements Closeable {
         }
         beginOperation();
         closeActive();
-        Truncation cut = Truncation.of(disk, folder, segments, zxid, checkpointZxid);
+        Truncation cut = Truncation.of(disk, directory, segments, zxid, checkpointZxid);
         marker.store(cut.last(), false);
-        cut.store(disk, folder);
-        Truncation.finish(disk, folder);
+        cut.store(disk, directory);
+        Truncation.finish(disk, directory);
         segments.removeIf(each -> each.name.compareTo(cut.segment()) > 0);
         if (segments.isEmpty()) {
             base = cut.last();
@@ -468,20 +468,20 @@ public final class TxnLog implements Closeable {
 
     /// Creates missing files of the reserve.
     public void fillReserve() throws IOException {
-        reserve.fill(folder);
+        reserve.fill(directory);
     }
 
     /// Makes sure that small files of this size can be written, in any directory.
     public void freeSpace(long bytes) throws IOException {
-        reserve.freeSpace(folder, bytes);
+        reserve.freeSpace(directory, bytes);
     }
 
     /// Frees reserved space for the checkpoint, since a checkpoint allows parts of the log to be
     /// deleted. Does nothing unless the log keeps enough space for one segment.
     public void freeSpaceForState(long bytes) throws IOException {
         long own = segments.isEmpty() ? 0 : allocatedBytes - segments.getLast().end;
-        if (reserve.bytes(folder) + own >= bytes + options.segmentBytes()) {
-            reserve.freeSpace(folder, bytes);
+        if (reserve.bytes(directory) + own >= bytes + options.segmentBytes()) {
+            reserve.freeSpace(directory, bytes);
         }
     }
 
@@ -502,10 +502,10 @@ public final class TxnLog implements Closeable {
     }
 
     private void deleteFirstSegment() throws IOException {
-        disk.delete(folder + "/" + segments.getFirst().name);
+        disk.delete(directory + "/" + segments.getFirst().name);
         // Synced one by one: if a crash undoes some deletions, the remaining segments must have no
         // gap.
-        disk.syncFolder(folder);
+        disk.syncDirectory(directory);
         segments.removeFirst();
     }
 
@@ -520,7 +520,7 @@ public final class TxnLog implements Closeable {
         return full > tail.segments()
                 && bytes > tail.bytes()
                 && (tail.millis() == 0
-                        || disk.ageMillis(folder + "/" + segments.getFirst().name)
+                        || disk.ageMillis(directory + "/" + segments.getFirst().name)
                                 >= tail.millis());
     }
 

@@ -1,6 +1,6 @@
 package dev.ensemble.server.store.scrub;
 
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -29,14 +29,14 @@ public record Damage(String file, String problem, Repair repair) {
     /// Returns the reason if a read fails twice in a row, or null if it succeeds.
     ///
     /// @throws IOException if the directory cannot be listed either. The process may then be out of
-    ///     file descriptors, and the file itself intact
+    ///   file descriptors, and the file itself intact
     public static @Nullable String problem(Disk disk, Reading reading) throws IOException {
         String problem = null;
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
                 reading.run();
                 return null;
-            } catch (DamagedException e) {
+            } catch (CorruptDataException e) {
                 problem = e.getMessage();
             } catch (NoSuchFileException _) {
                 problem = "the file is missing";

@@ -1,6 +1,6 @@
 package dev.ensemble.server.store.scrub;
 
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 
@@ -36,9 +36,9 @@ public final class SmallFiles implements Disk, StoredPart {
     }
 
     /// Remembers the valid files that an earlier process has left in a directory.
-    public synchronized void rememberAll(String folder) throws IOException {
-        for (String each : disk.list(folder)) {
-            String name = folder.equals(ROOT) ? each : folder + "/" + each;
+    public synchronized void rememberAll(String directory) throws IOException {
+        for (String each : disk.list(directory)) {
+            String name = directory.equals(ROOT) ? each : directory + "/" + each;
             if (!contents.containsKey(name) && !name.endsWith(".tmp")) {
                 remember(name, validContent(name));
             }
@@ -101,8 +101,8 @@ public final class SmallFiles implements Disk, StoredPart {
         }
     }
 
-    private static boolean isIn(String file, String fileOrFolder) {
-        return file.equals(fileOrFolder) || file.startsWith(fileOrFolder + "/");
+    private static boolean isIn(String file, String fileOrDirectory) {
+        return file.equals(fileOrDirectory) || file.startsWith(fileOrDirectory + "/");
     }
 
     @Override
@@ -125,7 +125,7 @@ public final class SmallFiles implements Disk, StoredPart {
     private void compare(String name, byte[] expected) throws IOException {
         disk.evictFromCache(name);
         if (!Arrays.equals(readSmall(name), expected)) {
-            throw new DamagedException("the content differs from what was written");
+            throw new CorruptDataException("the content differs from what was written");
         }
     }
 
@@ -134,10 +134,10 @@ public final class SmallFiles implements Disk, StoredPart {
         if (content == null) {
             return;
         }
-        String folder = name.substring(0, Math.max(0, name.lastIndexOf('/')));
-        if (!disk.exists(folder)) {
-            disk.makeFolder(folder);
-            disk.syncFolder(ROOT);
+        String directory = name.substring(0, Math.max(0, name.lastIndexOf('/')));
+        if (!disk.exists(directory)) {
+            disk.makeDirectory(directory);
+            disk.syncDirectory(ROOT);
         }
         try {
             try (File file = disk.create(name + TEMPORARY)) {
@@ -150,7 +150,7 @@ public final class SmallFiles implements Disk, StoredPart {
             disk.delete(name + TEMPORARY);
             throw e;
         }
-        disk.syncFolder(folder);
+        disk.syncDirectory(directory);
         if (copies.containsKey(name)) {
             String copy = copies.get(name);
             remember(copy, validContent(copy));
@@ -158,8 +158,8 @@ public final class SmallFiles implements Disk, StoredPart {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
-        return disk.list(folder);
+    public List<String> list(String directory) throws IOException {
+        return disk.list(directory);
     }
 
     @Override
@@ -168,8 +168,8 @@ public final class SmallFiles implements Disk, StoredPart {
     }
 
     @Override
-    public void makeFolder(String name) throws IOException {
-        disk.makeFolder(name);
+    public void makeDirectory(String name) throws IOException {
+        disk.makeDirectory(name);
     }
 
     @Override
@@ -193,8 +193,8 @@ public final class SmallFiles implements Disk, StoredPart {
     }
 
     @Override
-    public void syncFolder(String name) throws IOException {
-        disk.syncFolder(name);
+    public void syncDirectory(String name) throws IOException {
+        disk.syncDirectory(name);
     }
 
     @Override
@@ -203,8 +203,8 @@ public final class SmallFiles implements Disk, StoredPart {
     }
 
     @Override
-    public long freeBytes(String folder) throws IOException {
-        return disk.freeBytes(folder);
+    public long freeBytes(String directory) throws IOException {
+        return disk.freeBytes(directory);
     }
 
     @Override

@@ -10,7 +10,7 @@ public interface StoredPart {
     /// changed or deleted meanwhile does not count.
     ///
     /// @param pace called with the size of each read in bytes. It may wait, or throw to cancel the
-    ///     pass
+    ///   pass
     /// @throws IOException if the files could not be verified
     List<Damage> verify(LongConsumer pace) throws IOException;
 }

@@ -1,6 +1,6 @@
 package dev.ensemble.server.store.state;
 
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,25 +21,27 @@ final class ManifestPointer {
 
     /// Writes the file again if it is missing or corrupt.
     ///
-    /// @throws DamagedException if there are tables, and it is unknown which manifest lists them
-    static void repair(Path folder) throws IOException {
-        String manifest = lostManifest(folder);
+    /// @throws CorruptDataException if there are tables, and it is unknown which manifest lists
+    ///   them
+    static void repair(Path directory) throws IOException {
+        String manifest = lostManifest(directory);
         if (manifest != null) {
-            write(folder, manifest);
+            write(directory, manifest);
         }
     }
 
-    /// Returns a temporary directory with links to the files of `folder` and a valid pointer; null
-    /// if the pointer of `folder` needs no repair. Changes nothing there.
-    static @Nullable Path repairedView(Path folder) throws IOException {
-        String manifest = lostManifest(folder);
+    /// Returns a temporary directory with links to the files of `directory` and a valid pointer;
+    /// null if the pointer of `directory` needs no repair. Changes nothing there.
+    static @Nullable Path repairedView(Path directory) throws IOException {
+        String manifest = lostManifest(directory);
         if (manifest == null) {
             return null;
         }
         Path view = Files.createTempDirectory("ensemble-state");
-        for (String name : names(folder)) {
+        for (String name : names(directory)) {
             if (!name.equals(NAME)) {
-                Files.createSymbolicLink(view.resolve(name), folder.resolve(name).toAbsolutePath());
+                Files.createSymbolicLink(
+                        view.resolve(name), directory.resolve(name).toAbsolutePath());
             }
         }
         write(view, manifest);
@@ -55,13 +57,13 @@ final class ManifestPointer {
 
     /// Returns the manifest that the pointer should name; null if it already does, or in a new
     /// directory.
-    private static @Nullable String lostManifest(Path folder) throws IOException {
-        List<String> names = names(folder);
+    private static @Nullable String lostManifest(Path directory) throws IOException {
+        List<String> names = names(directory);
         List<String> manifests =
                 names.stream().filter(name -> name.startsWith("MANIFEST-")).toList();
         String pointer =
                 names.contains(NAME)
-                        ? Files.readString(folder.resolve(NAME), StandardCharsets.ISO_8859_1)
+                        ? Files.readString(directory.resolve(NAME), StandardCharsets.ISO_8859_1)
                         : "";
         boolean isValid = manifests.stream().anyMatch(name -> pointer.equals(name + "\n"));
         boolean isNew =
@@ -71,23 +73,24 @@ final class ManifestPointer {
             return null;
         }
         if (manifests.size() != 1) {
-            throw new DamagedException("the checkpoint in " + folder + " has lost its manifest");
+            throw new CorruptDataException(
+                    "the checkpoint in " + directory + " has lost its manifest");
         }
         return manifests.getFirst();
     }
 
-    private static void write(Path folder, String manifest) throws IOException {
+    private static void write(Path directory, String manifest) throws IOException {
         // An interrupted write is redone at the next start.
         Files.writeString(
-                folder.resolve(NAME),
+                directory.resolve(NAME),
                 manifest + "\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.SYNC);
     }
 
-    private static List<String> names(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<String> names(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).toList();
         }
     }

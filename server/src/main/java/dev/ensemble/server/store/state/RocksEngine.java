@@ -1,7 +1,7 @@
 package dev.ensemble.server.store.state;
 
-import dev.ensemble.server.store.disk.DamagedException;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.CorruptDataException;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.UnreadableException;
@@ -33,7 +33,7 @@ import java.util.List;
 ///
 /// Buffers and caches are small: clients read from the tree in memory, and RocksDB is read only at
 /// startup and by scrubbing.
-public final class RocksEngine implements StateEngine {
+public final class RocksEngine implements CheckpointEngine {
     /// The file that RocksDB locks.
     static final String LOCK = "LOCK";
 
@@ -49,24 +49,24 @@ public final class RocksEngine implements StateEngine {
     /// RocksDB cannot work with less free space than this.
     private static final long FULL_BYTES = 256 << 10;
 
-    private final Path folder;
+    private final Path directory;
     private final LRUCache cache;
     private final Options options;
     private final RocksDB db;
 
-    /// Whether `folder` is a temporary [ManifestPointer#repairedView].
+    /// Whether `directory` is a temporary [ManifestPointer#repairedView].
     private boolean isView;
 
-    private RocksEngine(Path folder, boolean readOnly) throws IOException {
+    private RocksEngine(Path directory, boolean readOnly) throws IOException {
         loadLibrary();
-        this.folder = folder;
+        this.directory = directory;
         this.cache = new LRUCache(CACHE_BYTES);
         this.options = options(cache);
         try {
             db =
                     readOnly
-                            ? RocksDB.openReadOnly(options, folder.toString())
-                            : RocksDB.open(options, folder.toString());
+                            ? RocksDB.openReadOnly(options, directory.toString())
+                            : RocksDB.open(options, directory.toString());
         } catch (RocksDBException e) {
             options.close();
             cache.close();
@@ -92,35 +92,35 @@ public final class RocksEngine implements StateEngine {
         }
     }
 
-    static RocksEngine open(Path folder) throws IOException {
-        Files.createDirectories(folder);
-        Files.deleteIfExists(folder.resolve(INGEST)); // Left by a killed process.
-        ManifestPointer.repair(folder);
-        return new RocksEngine(folder, false);
+    static RocksEngine open(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        Files.deleteIfExists(directory.resolve(INGEST)); // Left by a killed process.
+        ManifestPointer.repair(directory);
+        return new RocksEngine(directory, false);
     }
 
     /// Returns an opener for the checkpoint directories of a data directory.
-    public static StateEngine.Opener opener(FolderDisk disk) {
-        return new StateEngine.Opener() {
+    public static CheckpointEngine.Opener opener(FileSystemDisk disk) {
+        return new CheckpointEngine.Opener() {
             @Override
-            public StateEngine open(String folder) throws IOException {
-                return RocksEngine.open(disk.path(folder));
+            public CheckpointEngine open(String directory) throws IOException {
+                return RocksEngine.open(disk.path(directory));
             }
 
             @Override
-            public StateEngine openReadOnly(String folder) throws IOException {
-                return RocksEngine.openReadOnly(disk.path(folder));
+            public CheckpointEngine openReadOnly(String directory) throws IOException {
+                return RocksEngine.openReadOnly(disk.path(directory));
             }
         };
     }
 
     /// Returns an opener that changes nothing, and also reads a checkpoint that has lost its
     /// [ManifestPointer].
-    public static StateEngine.Opener salvageOpener(FolderDisk disk) {
-        return folder -> {
-            Path view = ManifestPointer.repairedView(disk.path(folder));
+    public static CheckpointEngine.Opener salvageOpener(FileSystemDisk disk) {
+        return directory -> {
+            Path view = ManifestPointer.repairedView(disk.path(directory));
             if (view == null) {
-                return openReadOnly(disk.path(folder));
+                return openReadOnly(disk.path(directory));
             }
             try {
                 var engine = openReadOnly(view);
@@ -134,8 +134,8 @@ public final class RocksEngine implements StateEngine {
     }
 
     /// Opens a checkpoint directory read-only, even while a member is using it.
-    public static RocksEngine openReadOnly(Path folder) throws IOException {
-        return new RocksEngine(folder, true);
+    public static RocksEngine openReadOnly(Path directory) throws IOException {
+        return new RocksEngine(directory, true);
     }
 
     private static Options options(LRUCache cache) {
@@ -161,7 +161,7 @@ public final class RocksEngine implements StateEngine {
 
     @Override
     public void ingest(List<Change> sorted) throws IOException {
-        Path file = folder.resolve(INGEST);
+        Path file = directory.resolve(INGEST);
         Files.deleteIfExists(file);
         try {
             write(file, sorted);
@@ -229,12 +229,12 @@ public final class RocksEngine implements StateEngine {
     /// Returns whether the disk is full. RocksDB does not report every lack of space as such, and
     /// its messages may be in any language.
     private boolean isFull() {
-        File volume = folder.toFile();
+        File volume = directory.toFile();
         return volume.getTotalSpace() > 0 && volume.getUsableSpace() < FULL_BYTES;
     }
 
     private IOException failure(String what, RocksDBException e) {
-        String text = "cannot " + what + " the state in " + folder + ": " + e.getMessage();
+        String text = "cannot " + what + " the state in " + directory + ": " + e.getMessage();
         Status status = e.getStatus();
         Status.Code code = status == null ? null : status.getCode();
         if ((status != null && status.getSubCode() == Status.SubCode.NoSpace)
@@ -246,7 +246,7 @@ public final class RocksEngine implements StateEngine {
             return new UnreadableException(text, e);
         }
         return code == Status.Code.Corruption || code == Status.Code.NotFound
-                ? new DamagedException(text, e)
+                ? new CorruptDataException(text, e)
                 : new IOException(text, e);
     }
 
@@ -256,7 +256,7 @@ public final class RocksEngine implements StateEngine {
         options.close();
         cache.close();
         if (isView) {
-            ManifestPointer.deleteView(folder);
+            ManifestPointer.deleteView(directory);
         }
     }
 }

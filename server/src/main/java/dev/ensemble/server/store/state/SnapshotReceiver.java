@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 /// Receives a snapshot from the leader: stores it in a new checkpoint directory beside the one in
 /// use, and builds its tree as long as the heap has room for both trees. Otherwise the tree is
 /// loaded from disk after the installation, once the old one is released
-/// ([StateStore#loadInstalled]).
+/// ([CheckpointStore#loadInstalled]).
 ///
 /// Used by one thread at a time; [#abandon] may be called by any thread.
 public final class SnapshotReceiver {
@@ -35,13 +35,13 @@ public final class SnapshotReceiver {
     private final Disk disk;
     private final long number;
     private final long zxid;
-    private final StateEngine engine;
+    private final CheckpointEngine engine;
     private final Limits limits;
 
     /// Null once the tree has outgrown its heap limit, or is complete.
     private Tree.@Nullable Loader loader;
 
-    private List<StateEngine.Change> chunk = new ArrayList<>();
+    private List<CheckpointEngine.Change> chunk = new ArrayList<>();
 
     private long chunkBytes;
     private @Nullable Tree tree;
@@ -57,7 +57,7 @@ public final class SnapshotReceiver {
             Disk disk,
             long number,
             long zxid,
-            StateEngine engine,
+            CheckpointEngine engine,
             Tree.Loader loader,
             Limits limits) {
         this.limits = limits;
@@ -70,17 +70,17 @@ public final class SnapshotReceiver {
 
     static SnapshotReceiver begin(
             Disk disk,
-            StateEngine.Opener opener,
+            CheckpointEngine.Opener opener,
             HashKey key,
             long number,
             long zxid,
             Limits limits)
             throws IOException {
-        String folder = CurrentFolders.stateFolder(number);
-        disk.delete(folder);
-        disk.makeFolder(folder);
+        String directory = CurrentDirectories.stateDirectory(number);
+        disk.delete(directory);
+        disk.makeDirectory(directory);
         return new SnapshotReceiver(
-                disk, number, zxid, opener.open(folder), new Tree.Loader(key), limits);
+                disk, number, zxid, opener.open(directory), new Tree.Loader(key), limits);
     }
 
     /// Receives the next change, in the order of [Tree#diff].
@@ -108,7 +108,7 @@ public final class SnapshotReceiver {
         }
         byte[] key = StateCodec.key(change);
         byte[] value = StateCodec.value(change);
-        chunk.add(new StateEngine.EncodedChange(key, value));
+        chunk.add(new CheckpointEngine.EncodedChange(key, value));
         chunkBytes += CHANGE_BYTES + key.length + (value == null ? 0 : value.length);
         if (chunkBytes >= limits.batchBytes()) {
             storeChunk();
@@ -116,7 +116,7 @@ public final class SnapshotReceiver {
     }
 
     private void storeChunk() throws IOException {
-        engine.ingest(StateStore.sorted(chunk));
+        engine.ingest(CheckpointStore.sorted(chunk));
         chunk = new ArrayList<>();
         chunkBytes = 0;
     }
@@ -133,11 +133,11 @@ public final class SnapshotReceiver {
         if (!chunk.isEmpty()) {
             storeChunk();
         }
-        long found = StateStore.storedZxid(engine);
+        long found = CheckpointStore.storedZxid(engine);
         closed = true;
         engine.close();
-        disk.syncFolder(CurrentFolders.stateFolder(number));
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(CurrentDirectories.stateDirectory(number));
+        disk.syncDirectory(Disk.ROOT);
         if (found != zxid) {
             throw new IOException(
                     "the snapshot at " + Zxid.text(zxid) + " is incomplete: its end is missing");
@@ -192,7 +192,7 @@ public final class SnapshotReceiver {
         loader = null;
         complete = false;
         settled.countDown();
-        disk.delete(CurrentFolders.stateFolder(number));
+        disk.delete(CurrentDirectories.stateDirectory(number));
     }
 
     public long zxid() {

@@ -1,5 +1,5 @@
-/// The checkpoint of the tree, and the only package that uses RocksDB. Start with [StateStore].
-/// [SnapshotReceiver] stores a snapshot from the leader.
+/// The checkpoint of the tree, and the only package that uses RocksDB. Start with
+/// [CheckpointStore]. [SnapshotReceiver] stores a snapshot from the leader.
 @NullMarked
 package dev.ensemble.server.store.state;
 

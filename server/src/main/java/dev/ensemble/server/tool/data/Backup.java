@@ -271,20 +271,20 @@ public final class Backup implements Callable<Integer> {
         String secret = AdminToken.read(members.secret);
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(members.patienceSeconds);
         while (true) {
-            var refusals = new ArrayList<String>();
+            var rejections = new ArrayList<String>();
             for (URI each : members.from) {
-                String refusal = tryDownload(each, secret, part);
-                if (refusal == null) {
+                String rejection = tryDownload(each, secret, part);
+                if (rejection == null) {
                     return;
                 }
-                refusals.add(each.getHost() + ": " + refusal);
+                rejections.add(each.getHost() + ": " + rejection);
             }
             if (System.nanoTime() - end >= 0) {
                 throw new IOException(
                         "no member provided a backup in "
                                 + members.patienceSeconds
                                 + " s; "
-                                + String.join("; ", refusals));
+                                + String.join("; ", rejections));
             }
             TimeUnit.SECONDS.sleep(1);
         }

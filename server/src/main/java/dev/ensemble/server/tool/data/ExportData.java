@@ -61,7 +61,7 @@ public final class ExportData implements Runnable {
             })
     static final class ZooKeeper implements Callable<Integer> {
         @Parameters(paramLabel = "DIR", description = "Directory in which version-2 is created.")
-        private Path folder = Path.of("");
+        private Path directory = Path.of("");
 
         @ArgGroup(multiplicity = "1")
         private Source source = new Source();
@@ -103,10 +103,10 @@ public final class ExportData implements Runnable {
             try {
                 printSummary(
                         content,
-                        ZooKeeperExport.write(content.tree(), folder, new ProgressPrinter()));
+                        ZooKeeperExport.write(content.tree(), directory, new ProgressPrinter()));
                 return ExitCode.NORMAL.number();
             } catch (FileAlreadyExistsException e) {
-                boolean hasData = Files.isDirectory(folder);
+                boolean hasData = Files.isDirectory(directory);
                 return CommandFailure.print(
                         ExitCode.DATA_DIR_INACCESSIBLE,
                         hasData ? e.getMessage() : FileProblem.describe(e));

@@ -10,7 +10,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.MigrationState;
 import dev.ensemble.server.node.ZooKeeperDataGuard;
 import dev.ensemble.server.store.MirrorStore;
-import dev.ensemble.server.zookeeper.files.DamagedFileException;
+import dev.ensemble.server.zookeeper.files.CorruptFileException;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
 import org.jspecify.annotations.Nullable;
@@ -92,7 +92,7 @@ final class ImportChecks {
         if (ZooKeeperDataDir.byHistory().compare(before, after) != 0) {
             throw new IOException(
                     "ZooKeeper is running, since "
-                            + before.folder()
+                            + before.directory()
                             + " changed during the import"
                             + STOP);
         }
@@ -106,9 +106,9 @@ final class ImportChecks {
             throw new IOException(
                     "%s has newer data (%s) than %s (%s): give it as a DIR too, or move its version-2 away, which loses the writes that only it has"
                             .formatted(
-                                    local.folder(),
+                                    local.directory(),
                                     Zxid.text(local.lastZxid()),
-                                    newest.folder(),
+                                    newest.directory(),
                                     Zxid.text(newest.lastZxid())));
         }
     }
@@ -120,7 +120,7 @@ final class ImportChecks {
             return sharesDirectories(config)
                     ? ZooKeeperDataDir.open(config.dataDir(), config.dataLogDir())
                     : null;
-        } catch (DamagedFileException | FileNotFoundException _) {
+        } catch (CorruptFileException | FileNotFoundException _) {
             return null;
         }
     }

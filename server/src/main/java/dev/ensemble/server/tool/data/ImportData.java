@@ -16,7 +16,7 @@ import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.common.MyidOption;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.zookeeper.files.DamagedFileException;
+import dev.ensemble.server.zookeeper.files.CorruptFileException;
 import dev.ensemble.server.zookeeper.files.MissingDataException;
 import dev.ensemble.server.zookeeper.files.MissingLogException;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
@@ -96,7 +96,7 @@ public final class ImportData implements Runnable {
                         "The dataDir of a ZooKeeper server: a directory on this host,"
                                 + " or s3://BUCKET/PREFIX. If the server has a dataLogDir, give"
                                 + " both, separated by a colon.")
-        private List<String> folders = List.of();
+        private List<String> directories = List.of();
 
         @Option(
                 names = "--config",
@@ -158,7 +158,7 @@ public final class ImportData implements Runnable {
 
         @Override
         public Integer call() throws InvalidConfig, IOException {
-            if (joins != folders.isEmpty()) {
+            if (joins != directories.isEmpty()) {
                 throw new InvalidConfig(
                         joins
                                 ? "--join imports nothing, so it takes no DIR"
@@ -167,7 +167,7 @@ public final class ImportData implements Runnable {
             if (afterEpoch != null
                     && (afterEpoch < 0
                             || afterEpoch > Zxid.MAX_CHOSEN_EPOCH
-                            || folders.size() > 1)) {
+                            || directories.size() > 1)) {
                 throw new InvalidConfig(
                         "--after-epoch "
                                 + afterEpoch
@@ -211,7 +211,7 @@ public final class ImportData implements Runnable {
                         e.getMessage()
                                 + "\nImport the data of another server, or accept the"
                                 + " loss with --accept-missing.");
-            } catch (DamagedFileException e) {
+            } catch (CorruptFileException e) {
                 return CommandFailure.print(
                         ExitCode.UNEXPECTED_ERROR,
                         e.getMessage() + "\nImport the data of another server.");
@@ -247,16 +247,16 @@ public final class ImportData implements Runnable {
         }
 
         private ZooKeeperImport read(Config loaded, int owner) throws IOException, InvalidConfig {
-            try (var opened = new ZooKeeperFolders(bucket)) {
+            try (var opened = new ZooKeeperDirectories(bucket)) {
                 return read(opened, loaded, owner);
             }
         }
 
-        private ZooKeeperImport read(ZooKeeperFolders opened, Config loaded, int owner)
+        private ZooKeeperImport read(ZooKeeperDirectories opened, Config loaded, int owner)
                 throws IOException, InvalidConfig {
             QuorumConfig declared = loaded.membership().declared();
             List<String> complete =
-                    folders.stream()
+                    directories.stream()
                             .map(each -> ImportChecks.withLogDirectory(each, loaded))
                             .toList();
             var servers = new ArrayList<ZooKeeperDataDir>();
@@ -298,7 +298,7 @@ public final class ImportData implements Runnable {
             Tree tree = read.tree();
             System.out.printf(
                     "%s: %d znodes, %d of them ephemeral, and %d sessions as of %s%n",
-                    read.from().folder(),
+                    read.from().directory(),
                     tree.znodeCount(),
                     tree.ephemeralCount(),
                     tree.sessionCount(),
@@ -314,15 +314,15 @@ public final class ImportData implements Runnable {
         }
 
         private int write(Config loaded, ZooKeeperImport read) {
-            NewDataFolder folder =
+            NewDataDirectory directory =
                     allMembers
-                            ? NewDataFolder.together(loaded, read.tree())
-                            : NewDataFolder.of(loaded);
+                            ? NewDataDirectory.together(loaded, read.tree())
+                            : NewDataDirectory.of(loaded);
             try {
                 ImportChecks.requireNoMember(loaded);
                 ImportChecks.recordLocalZxid(loaded);
                 BackupRestore.Outcome restored =
-                        folder.fill(
+                        directory.fill(
                                 read.tree(),
                                 Math.max(
                                         read.afterEpoch(),
@@ -341,7 +341,7 @@ public final class ImportData implements Runnable {
                                 + " continue, %d have expired%n",
                         Zxid.text(read.tree().zxid()),
                         Zxid.text(restored.zxid()),
-                        folder.ensembleId(),
+                        directory.ensembleId(),
                         loaded.dataDir().resolve("data"),
                         read.tree().sessionCount() - restored.endedSessions(),
                         restored.endedSessions());

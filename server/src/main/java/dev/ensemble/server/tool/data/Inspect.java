@@ -53,9 +53,10 @@ public final class Inspect implements Runnable {
             name = "identity",
             description = "Identity of the member, its epochs, and the directories in use.",
             mixinStandardHelpOptions = true)
-    int identity(@Parameters(paramLabel = "DIR", description = "The member's dataDir.") Path folder)
+    int identity(
+            @Parameters(paramLabel = "DIR", description = "The member's dataDir.") Path directory)
             throws IOException {
-        return shown(folder, Inspection::identity);
+        return shown(directory, Inspection::identity);
     }
 
     @Command(
@@ -63,11 +64,11 @@ public final class Inspect implements Runnable {
             description = "The batches of the log, and its end.",
             mixinStandardHelpOptions = true)
     int log(
-            @Parameters(paramLabel = "DIR", description = "The member's dataDir.") Path folder,
+            @Parameters(paramLabel = "DIR", description = "The member's dataDir.") Path directory,
             @Option(names = "--entries", description = "Also show each transaction.")
                     boolean entries)
             throws IOException {
-        return shown(folder, inspection -> inspection.log(entries));
+        return shown(directory, inspection -> inspection.log(entries));
     }
 
     @Command(
@@ -75,10 +76,10 @@ public final class Inspect implements Runnable {
             description = "The checkpoint: zxid, configuration and size.",
             mixinStandardHelpOptions = true)
     int state(
-            @Parameters(paramLabel = "DIR", description = "The member's dataDir.") Path folder,
+            @Parameters(paramLabel = "DIR", description = "The member's dataDir.") Path directory,
             @Option(names = "--znodes", description = "Also show each znode.") boolean znodes)
             throws IOException {
-        return shown(folder, inspection -> inspection.state(znodes));
+        return shown(directory, inspection -> inspection.state(znodes));
     }
 
     @Command(
@@ -145,7 +146,7 @@ public final class Inspect implements Runnable {
                                     "The dataDir of the server: a directory on this host, or"
                                             + " s3://BUCKET/PREFIX. If the server has a dataLogDir,"
                                             + " give both, separated by a colon.")
-                    String folders,
+                    String directories,
             @Option(
                             names = "--report",
                             paramLabel = "FILE",
@@ -155,8 +156,8 @@ public final class Inspect implements Runnable {
                     @Nullable Path report,
             @Mixin BucketOptions bucket) {
         var out = spec.commandLine().getOut();
-        try (var opened = new ZooKeeperFolders(bucket)) {
-            ZooKeeperDataDir server = opened.open(folders);
+        try (var opened = new ZooKeeperDirectories(bucket)) {
+            ZooKeeperDataDir server = opened.open(directories);
             String last = Zxid.text(server.lastZxid());
             out.printf(
                     "current epoch %d, accepted epoch %d, last transaction %s%n",
@@ -174,7 +175,7 @@ public final class Inspect implements Runnable {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            spec.commandLine().getErr().println(FileProblem.describe(folders, e));
+            spec.commandLine().getErr().println(FileProblem.describe(directories, e));
             return e instanceof StoreUnavailableException
                     ? ExitCode.STORE_UNAVAILABLE.number()
                     : DAMAGED;
@@ -187,11 +188,11 @@ public final class Inspect implements Runnable {
         boolean isGood(Inspection inspection) throws IOException;
     }
 
-    private int shown(Path folder, Show show) throws IOException {
+    private int shown(Path directory, Show show) throws IOException {
         var out = spec.commandLine().getOut();
         try {
-            Path data = folder.resolve("data");
-            return show.isGood(new Inspection(Files.isDirectory(data) ? data : folder, out))
+            Path data = directory.resolve("data");
+            return show.isGood(new Inspection(Files.isDirectory(data) ? data : directory, out))
                     ? GOOD
                     : DAMAGED;
         } catch (StoreException e) {

@@ -144,7 +144,7 @@ public final class Restore implements Callable<Integer> {
     }
 
     private int restore(Config loaded, BackupFile.Content content) throws InterruptedException {
-        NewDataFolder folder = NewDataFolder.of(loaded);
+        NewDataDirectory directory = NewDataDirectory.of(loaded);
         try {
             long reachable =
                     Zxid.reachableEpoch(
@@ -152,7 +152,7 @@ public final class Restore implements Callable<Integer> {
                             content.header().timeMillis(),
                             System.currentTimeMillis());
             BackupRestore.Outcome restored =
-                    folder.fill(
+                    directory.fill(
                             content.tree(),
                             Math.max(afterEpoch.value(), reachable),
                             recovery,
@@ -177,7 +177,7 @@ public final class Restore implements Callable<Integer> {
                                             Instant.ofEpochMilli(content.header().timeMillis()),
                                             content.header().ensembleId(),
                                             Zxid.text(restored.zxid()),
-                                            folder.ensembleId(),
+                                            directory.ensembleId(),
                                             restored.endedSessions())
                             : "nothing to do: this recovery was applied before");
             return ExitCode.NORMAL.number();

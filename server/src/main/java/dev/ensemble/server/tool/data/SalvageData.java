@@ -7,7 +7,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.Salvage;
-import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.CurrentDirectories;
 import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.common.ConfigOption;
 import dev.ensemble.server.tool.common.MyidOption;
@@ -102,7 +102,7 @@ public final class SalvageData implements Callable<Integer> {
                     "the end of the log is unreadable: a write was interrupted, or later ones are"
                             + " lost");
         }
-        if (!CurrentFolders.isData(found.source().checkpoint())) {
+        if (!CurrentDirectories.isData(found.source().checkpoint())) {
             System.out.println("began with the checkpoint " + found.source().checkpoint());
         }
         for (Salvage.Source other : found.others()) {

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// @param identities what ACLs are checked against
 /// @param stamp identifies the writer, see [ClientStamp]
 /// @param planZxid the version of the tree that an undo was planned on; [#NO_PLAN] for plain edits.
-///     An undo skips a step that fails, whereas one failing plain edit rejects its whole batch
+///   An undo skips a step that fails, whereas one failing plain edit rejects its whole batch
 public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, long planZxid) {
     public static final long NO_PLAN = Long.MAX_VALUE;
 
@@ -203,8 +203,8 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
                             : prepare(new Request.SetAcl(path, edit.acl(), -1));
             List<Txn> both = Stream.of(data, acl).filter(Objects::nonNull).toList();
             for (Txn part : both) {
-                if (part instanceof Txn.Refused(Code refusal)) {
-                    return refusal;
+                if (part instanceof Txn.Rejected(Code rejection)) {
+                    return rejection;
                 }
             }
             both.forEach(this::apply);
@@ -261,7 +261,7 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
 
         private Code write(Request.Write request) {
             Txn txn = prepare(request);
-            if (txn instanceof Txn.Refused(Code code)) {
+            if (txn instanceof Txn.Rejected(Code code)) {
                 return code;
             }
             apply(txn);

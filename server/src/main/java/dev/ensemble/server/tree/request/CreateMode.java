@@ -19,7 +19,7 @@ record CreateMode(CreateOp op, int flags) {
     /// Returns the mode, or null if the flags are invalid.
     ///
     /// @param inMulti whether the request is part of a multi. There, ZooKeeper treats a createTTL
-    ///     without a TTL flag as an ordinary create with these flags
+    ///   without a TTL flag as an ordinary create with these flags
     static @Nullable CreateMode of(Request.Create request, boolean inMulti) {
         int flags = request.flags();
         if (flags < 0 || flags > SEQUENTIAL_TTL) {

@@ -35,7 +35,7 @@ final class QuotaCheck {
                 && charged > TenantZnodes.usage(tenant, outlook).chargedBytes(tenant);
     }
 
-    /// See [ClaimChange#overcommitment].
+    /// See [TenantChange#overcommitment].
     static @Nullable String overcommitment(
             String path, TenantLimits wanted, Tree outlook, long limitBytes) {
         Tenant tenant = outlook.tenants().at(path);

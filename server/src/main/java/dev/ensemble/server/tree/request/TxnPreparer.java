@@ -53,7 +53,7 @@ public final class TxnPreparer {
     /// @param extendedTypes whether TTL znodes are enabled
     /// @param enforceQuota whether a write that exceeds a hard limit is rejected
     /// @param minVoters number of voters that must remain after a client's reconfig; 0 on a
-    ///     standalone server, which cannot be reconfigured
+    ///   standalone server, which cannot be reconfigured
     /// @param multiAddress whether a member may have several addresses
     /// @param tenantsOnly whether only the superuser may write outside the znodes of tenants
     public record Options(
@@ -107,14 +107,14 @@ public final class TxnPreparer {
             case Request.Delete delete -> delete(delete, requester, outlook);
             case Request.SetData set -> setData(set, requester, outlook);
             case Request.SetAcl set -> setAcl(set, requester, outlook);
-            case Request.Check _ -> new Txn.Refused(Code.UNIMPLEMENTED);
+            case Request.Check _ -> new Txn.Rejected(Code.UNIMPLEMENTED);
             case Request.CloseSession _ -> closeSession(requester, outlook);
             case Request.Reconfig _ ->
-                    new Txn.Refused(
+                    new Txn.Rejected(
                             options.reconfigEnabled
                                     ? Code.UNIMPLEMENTED // In an ensemble: prepareReconfig.
                                     : Code.RECONFIG_DISABLED);
-            case Request.MalformedWrite _ -> new Txn.Refused(Code.MARSHALLING_ERROR);
+            case Request.MalformedWrite _ -> new Txn.Rejected(Code.MARSHALLING_ERROR);
         };
     }
 
@@ -137,18 +137,18 @@ public final class TxnPreparer {
     }
 
     private Txn multi(List<Request.Write> parts, Requester requester, Tree outlook) {
-        Code refusal = sessionRefusal(requester, outlook);
+        Code rejection = sessionRejection(requester, outlook);
         // SESSION_MOVED fails the whole request, since the connection is closed anyway.
-        if (refusal == Code.SESSION_MOVED || (refusal != null && parts.isEmpty())) {
-            return new Txn.Refused(refusal);
+        if (rejection == Code.SESSION_MOVED || (rejection != null && parts.isEmpty())) {
+            return new Txn.Rejected(rejection);
         }
         List<Txn> txns = new ArrayList<>(parts.size());
         var draft = new TreeDraft(outlook, requester.session, requester.wallMillis);
         Tree before = outlook;
         for (int i = 0; i < parts.size(); i++) {
             Txn txn = preparePart(parts.get(i), requester, before);
-            if (txn instanceof Txn.Refused(Code code)) {
-                return code == Code.MARSHALLING_ERROR ? txn : refusedMulti(parts.size(), i, code);
+            if (txn instanceof Txn.Rejected(Code code)) {
+                return code == Code.MARSHALLING_ERROR ? txn : rejectedMulti(parts.size(), i, code);
             }
             txns.add(txn);
             if (i + 1 < parts.size()) {
@@ -169,67 +169,67 @@ public final class TxnPreparer {
                     Request.CloseSession _,
                     Request.Reconfig _,
                     Request.MalformedWrite _ ->
-                    new Txn.Refused(Code.MARSHALLING_ERROR);
+                    new Txn.Rejected(Code.MARSHALLING_ERROR);
         };
     }
 
-    private static Txn refusedMulti(int parts, int failed, Code code) {
+    private static Txn rejectedMulti(int parts, int failed, Code code) {
         List<Code> codes = new ArrayList<>(parts);
         for (int i = 0; i < parts; i++) {
             codes.add(i < failed ? Code.OK : i == failed ? code : Code.RUNTIME_INCONSISTENCY);
         }
-        return new Txn.RefusedMulti(List.copyOf(codes));
+        return new Txn.RejectedMulti(List.copyOf(codes));
     }
 
     private Txn create(Request.Create request, Requester requester, Tree outlook, boolean inMulti) {
         CreateMode mode = CreateMode.of(request, inMulti);
         if (mode == null) {
-            return new Txn.Refused(Code.BAD_ARGUMENTS);
+            return new Txn.Rejected(Code.BAD_ARGUMENTS);
         }
         if (mode.isTtl() && !options.extendedTypes) {
-            return new Txn.Refused(Code.UNIMPLEMENTED);
+            return new Txn.Rejected(Code.UNIMPLEMENTED);
         }
         if (!mode.hasValidTtl(request)) {
-            return new Txn.Refused(Code.BAD_ARGUMENTS);
+            return new Txn.Rejected(Code.BAD_ARGUMENTS);
         }
-        Code refusal = sessionRefusal(requester, outlook);
-        if (refusal != null) {
-            return new Txn.Refused(refusal);
+        Code rejection = sessionRejection(requester, outlook);
+        if (rejection != null) {
+            return new Txn.Rejected(rejection);
         }
         if (mode.isEphemeral() && outlook.session(requester.session) == null) {
-            return new Txn.Refused(Code.EPHEMERAL_ON_LOCAL_SESSION);
+            return new Txn.Rejected(Code.EPHEMERAL_ON_LOCAL_SESSION);
         }
         String path = request.path();
         if (path == null) {
-            return new Txn.Refused(Code.MARSHALLING_ERROR);
+            return new Txn.Rejected(Code.MARSHALLING_ERROR);
         }
         if (!hasParent(path)) {
-            return new Txn.Refused(Code.BAD_ARGUMENTS);
+            return new Txn.Rejected(Code.BAD_ARGUMENTS);
         }
         List<Acl> acl = normalizedAcl(request.acl(), requester);
         if (acl == null) {
-            return new Txn.Refused(Code.INVALID_ACL);
+            return new Txn.Rejected(Code.INVALID_ACL);
         }
         String parentPath = path.substring(0, path.lastIndexOf('/'));
         Object parent = outlook.find(parentPath);
         if (parent == null) {
-            return new Txn.Refused(Code.NO_NODE);
+            return new Txn.Rejected(Code.NO_NODE);
         }
         if (!mayChange(parentPath, parent, Acl.CREATE, requester, outlook)) {
-            return new Txn.Refused(Code.NO_AUTH);
+            return new Txn.Rejected(Code.NO_AUTH);
         }
         String full =
                 mode.isSequential()
                         ? path + sequentialSuffix(ParentZnode.of(parent).childrenCreated)
                         : path;
         if (!Paths.isValid(full) || QuotaCheck.isOversizedQuotaText(full, length(request.data()))) {
-            return new Txn.Refused(Code.BAD_ARGUMENTS);
+            return new Txn.Rejected(Code.BAD_ARGUMENTS);
         }
         if (outlook.find(full) != null) {
-            return new Txn.Refused(Code.NODE_EXISTS);
+            return new Txn.Rejected(Code.NODE_EXISTS);
         }
         if (Owner.isSession(ZnodeRecord.owner(ParentZnode.record(parent)))) {
-            return new Txn.Refused(Code.NO_CHILDREN_FOR_EPHEMERALS);
+            return new Txn.Rejected(Code.NO_CHILDREN_FOR_EPHEMERALS);
         }
         long owner = mode.owner(requester.session, request.ttl());
         return withinLimits(new Txn.Create(full, request.data(), acl, owner), requester, outlook);
@@ -242,16 +242,16 @@ public final class TxnPreparer {
         Tenant tenant = outlook.tenants().containing(path);
         if (tenant == null) {
             return exceedsQuota(path, 1, dataBytes, outlook)
-                    ? new Txn.Refused(Code.QUOTA_EXCEEDED)
+                    ? new Txn.Rejected(Code.QUOTA_EXCEEDED)
                     : create;
         }
         List<Acl> acl = requester.access.restricted(create.acl(), tenant);
         if (isTooLong(acl, tenant)) {
-            return new Txn.Refused(Code.INVALID_ACL);
+            return new Txn.Rejected(Code.INVALID_ACL);
         }
         long metadataBytes = TenantZnodes.metadataBytes(path, acl, create.owner());
         return QuotaCheck.exceedsShare(tenant, 1, dataBytes, metadataBytes, outlook)
-                ? new Txn.Refused(Code.QUOTA_EXCEEDED)
+                ? new Txn.Rejected(Code.QUOTA_EXCEEDED)
                 : new Txn.Create(path, create.data(), acl, create.owner());
     }
 
@@ -262,60 +262,60 @@ public final class TxnPreparer {
     }
 
     private Txn delete(Request.Delete request, Requester requester, Tree outlook) {
-        Code refusal = sessionRefusal(requester, outlook);
-        if (refusal != null) {
-            return new Txn.Refused(refusal);
+        Code rejection = sessionRejection(requester, outlook);
+        if (rejection != null) {
+            return new Txn.Rejected(rejection);
         }
         String path = request.path();
         if (path == null) {
-            return new Txn.Refused(Code.MARSHALLING_ERROR);
+            return new Txn.Rejected(Code.MARSHALLING_ERROR);
         }
         if (!hasParent(path) || Paths.isReserved(path)) {
-            return new Txn.Refused(Code.BAD_ARGUMENTS);
+            return new Txn.Rejected(Code.BAD_ARGUMENTS);
         }
         String parentPath = path.substring(0, path.lastIndexOf('/'));
         Object parent = outlook.find(parentPath);
         if (parent == null) {
-            return new Txn.Refused(Code.NO_NODE);
+            return new Txn.Rejected(Code.NO_NODE);
         }
         if (!mayChange(parentPath, parent, Acl.DELETE, requester, outlook)) {
-            return new Txn.Refused(Code.NO_AUTH);
+            return new Txn.Rejected(Code.NO_AUTH);
         }
         Object znode = outlook.find(path);
         if (znode == null) {
-            return new Txn.Refused(Code.NO_NODE);
+            return new Txn.Rejected(Code.NO_NODE);
         }
         if (!isVersion(request.version(), ZnodeRecord.version(ParentZnode.record(znode)))) {
-            return new Txn.Refused(Code.BAD_VERSION);
+            return new Txn.Rejected(Code.BAD_VERSION);
         }
         if (znode instanceof ParentZnode parentZnode && parentZnode.childCount > 0) {
-            return new Txn.Refused(Code.NOT_EMPTY);
+            return new Txn.Rejected(Code.NOT_EMPTY);
         }
         // Whoever may delete children of its parent could otherwise delete an empty tenant.
         if (outlook.tenants().at(path) != null && !requester.access.isSuperuser()) {
-            return new Txn.Refused(Code.NO_AUTH);
+            return new Txn.Rejected(Code.NO_AUTH);
         }
         return new Txn.Delete(path);
     }
 
     private Txn setData(Request.SetData request, Requester requester, Tree outlook) {
-        Code refusal = sessionRefusal(requester, outlook);
-        if (refusal != null) {
-            return new Txn.Refused(refusal);
+        Code rejection = sessionRejection(requester, outlook);
+        if (rejection != null) {
+            return new Txn.Rejected(rejection);
         }
         String path = request.path();
         if (path == null || !Paths.isValid(path)) {
-            return new Txn.Refused(Code.BAD_ARGUMENTS);
+            return new Txn.Rejected(Code.BAD_ARGUMENTS);
         }
         Object znode = outlook.find(path);
         if (znode == null) {
-            return new Txn.Refused(Code.NO_NODE);
+            return new Txn.Rejected(Code.NO_NODE);
         }
         if (!mayChange(path, znode, Acl.WRITE, requester, outlook)) {
-            return new Txn.Refused(Code.NO_AUTH);
+            return new Txn.Rejected(Code.NO_AUTH);
         }
         if (QuotaCheck.isOversizedQuotaText(path, length(request.data()))) {
-            return new Txn.Refused(Code.BAD_ARGUMENTS);
+            return new Txn.Rejected(Code.BAD_ARGUMENTS);
         }
         byte[] record = ParentZnode.record(znode);
         int more = length(request.data()) - ZnodeRecord.dataLength(record);
@@ -323,80 +323,80 @@ public final class TxnPreparer {
         if (tenant == null
                 ? exceedsQuota(path, 0, more, outlook)
                 : QuotaCheck.exceedsShare(tenant, 0, more, 0, outlook)) {
-            return new Txn.Refused(Code.QUOTA_EXCEEDED);
+            return new Txn.Rejected(Code.QUOTA_EXCEEDED);
         }
         int version = ZnodeRecord.version(record);
         if (!isVersion(request.version(), version)) {
-            return new Txn.Refused(Code.BAD_VERSION);
+            return new Txn.Rejected(Code.BAD_VERSION);
         }
         return new Txn.SetData(path, request.data(), nextVersion(version));
     }
 
     private Txn setAcl(Request.SetAcl request, Requester requester, Tree outlook) {
-        Code refusal = sessionRefusal(requester, outlook);
-        if (refusal != null) {
-            return new Txn.Refused(refusal);
+        Code rejection = sessionRejection(requester, outlook);
+        if (rejection != null) {
+            return new Txn.Rejected(rejection);
         }
         String path = request.path();
         if (path == null || !Paths.isValid(path)) {
-            return new Txn.Refused(Code.BAD_ARGUMENTS);
+            return new Txn.Rejected(Code.BAD_ARGUMENTS);
         }
         List<Acl> acl = normalizedAcl(request.acl(), requester);
         if (acl == null) {
-            return new Txn.Refused(Code.INVALID_ACL);
+            return new Txn.Rejected(Code.INVALID_ACL);
         }
         Object znode = outlook.find(path);
         if (znode == null) {
-            return new Txn.Refused(Code.NO_NODE);
+            return new Txn.Rejected(Code.NO_NODE);
         }
         if (!mayChange(path, znode, Acl.ADMIN, requester, outlook)) {
-            return new Txn.Refused(Code.NO_AUTH);
+            return new Txn.Rejected(Code.NO_AUTH);
         }
         int aversion = ParentZnode.aversion(znode);
         if (!isVersion(request.version(), aversion)) {
-            return new Txn.Refused(Code.BAD_VERSION);
+            return new Txn.Rejected(Code.BAD_VERSION);
         }
         Tenant tenant = outlook.tenants().containing(path);
         // The superuser may replace the ACL of a tenant's own znode, which ends the tenancy.
         if (tenant != null && !tenant.path().equals(path)) {
             acl = tenant.restrict(acl);
             if (isTooLong(acl, tenant)) {
-                return new Txn.Refused(Code.INVALID_ACL);
+                return new Txn.Rejected(Code.INVALID_ACL);
             }
             long more = TenantZnodes.aclBytes(acl) - TenantZnodes.aclBytes(outlook.acl(znode));
             if (QuotaCheck.exceedsShare(tenant, 0, 0, more, outlook)) {
-                return new Txn.Refused(Code.QUOTA_EXCEEDED);
+                return new Txn.Rejected(Code.QUOTA_EXCEEDED);
             }
         }
         return new Txn.SetAcl(path, acl, nextVersion(aversion));
     }
 
     private Txn check(Request.Check request, Requester requester, Tree outlook) {
-        Code refusal = sessionRefusal(requester, outlook);
-        if (refusal != null) {
-            return new Txn.Refused(refusal);
+        Code rejection = sessionRejection(requester, outlook);
+        if (rejection != null) {
+            return new Txn.Rejected(rejection);
         }
         String path = request.path();
         if (path == null || !Paths.isValid(path)) {
-            return new Txn.Refused(Code.BAD_ARGUMENTS);
+            return new Txn.Rejected(Code.BAD_ARGUMENTS);
         }
         Object znode = outlook.find(path);
         if (znode == null) {
-            return new Txn.Refused(Code.NO_NODE);
+            return new Txn.Rejected(Code.NO_NODE);
         }
         if (!requester.access.permits(path, znode, Acl.READ, outlook)) {
-            return new Txn.Refused(Code.NO_AUTH);
+            return new Txn.Rejected(Code.NO_AUTH);
         }
         if (!isVersion(request.version(), ZnodeRecord.version(ParentZnode.record(znode)))) {
-            return new Txn.Refused(Code.BAD_VERSION);
+            return new Txn.Rejected(Code.BAD_VERSION);
         }
         return new Txn.Check(path);
     }
 
     private Txn closeSession(Requester requester, Tree outlook) {
-        Code refusal = sessionRefusal(requester, outlook);
-        return refusal != null
-                ? new Txn.Refused(refusal)
+        Code rejection = sessionRejection(requester, outlook);
+        return rejection != null
+                ? new Txn.Rejected(rejection)
                 : new Txn.CloseSession(outlook.ephemerals(requester.session));
     }
 
@@ -411,24 +411,24 @@ public final class TxnPreparer {
             Tree outlook,
             Reconfiguration.LeaderView members) {
         var requester = new Requester(session, attachZxid, new AccessCheck(rules, identities), 0);
-        Code refusal =
+        Code rejection =
                 options.reconfigEnabled
-                        ? sessionRefusal(requester, outlook)
+                        ? sessionRejection(requester, outlook)
                         : Code.RECONFIG_DISABLED;
-        if (refusal == null && options.minVoters == 0) {
-            refusal = Code.UNIMPLEMENTED;
+        if (rejection == null && options.minVoters == 0) {
+            rejection = Code.UNIMPLEMENTED;
         }
-        if (refusal == null && members.isPending()) {
-            refusal = Code.RECONFIG_IN_PROGRESS;
+        if (rejection == null && members.isPending()) {
+            rejection = Code.RECONFIG_IN_PROGRESS;
         }
         QuorumConfig present = outlook.ensemble();
-        if (refusal == null
+        if (rejection == null
                 && request.curConfigId() != -1
                 && request.curConfigId() != present.version()) {
-            refusal = Code.BAD_VERSION;
+            rejection = Code.BAD_VERSION;
         }
-        return refusal != null
-                ? new Txn.Refused(refusal)
+        return rejection != null
+                ? new Txn.Rejected(rejection)
                 : reconfig(request, requester, outlook, members);
     }
 
@@ -447,19 +447,19 @@ public final class TxnPreparer {
                             request, outlook.ensemble(), options.minVoters, options.multiAddress);
         } catch (MemberLine.UnsupportedIdException _) {
             // ZooKeeper accepts this myid, and so reports a missing permission first.
-            return new Txn.Refused(isAllowed ? Code.BAD_ARGUMENTS : Code.NO_AUTH);
+            return new Txn.Rejected(isAllowed ? Code.BAD_ARGUMENTS : Code.NO_AUTH);
         } catch (IllegalArgumentException _) {
-            return new Txn.Refused(Code.BAD_ARGUMENTS);
+            return new Txn.Rejected(Code.BAD_ARGUMENTS);
         }
         next = members.withIncarnations(next);
         if (!members.hasQuorum(next)) {
-            return new Txn.Refused(Code.NEW_CONFIG_NO_QUORUM);
+            return new Txn.Rejected(Code.NEW_CONFIG_NO_QUORUM);
         }
-        return isAllowed ? new Txn.Configure(next) : new Txn.Refused(Code.NO_AUTH);
+        return isAllowed ? new Txn.Configure(next) : new Txn.Rejected(Code.NO_AUTH);
     }
 
     /// Returns the reason why a connection may not close the session, or null if it may.
-    public static @Nullable Code closeRefusal(long session, long attachZxid, Tree outlook) {
+    public static @Nullable Code closeRejection(long session, long attachZxid, Tree outlook) {
         Session known = outlook.session(session);
         if (known == null) {
             // The tree does not hold local sessions; the client's member has checked it.
@@ -470,8 +470,8 @@ public final class TxnPreparer {
     }
 
     /// Returns the reason why a connection may not use its session, or null if it may.
-    private static @Nullable Code sessionRefusal(Requester requester, Tree outlook) {
-        return closeRefusal(requester.session, requester.attachZxid, outlook);
+    private static @Nullable Code sessionRejection(Requester requester, Tree outlook) {
+        return closeRejection(requester.session, requester.attachZxid, outlook);
     }
 
     private static int length(byte @Nullable [] data) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 ///
 /// @param owner the operator's name for the tenant; never changes
 /// @param identities valid passwords as `digest:USER:HASH`, the current one first, and `x509` and
-///     `sasl` names
+///   `sasl` names
 /// @param retired former identities that ACLs below the znode may still name
 public record Tenant(
         String path, String owner, List<Id> identities, List<Id> retired, TenantLimits limits) {

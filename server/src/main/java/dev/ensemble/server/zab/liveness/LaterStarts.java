@@ -44,7 +44,7 @@ public final class LaterStarts {
     private @Nullable Report latestReport;
 
     /// @param settledAfterNanos time after the first synchronization from which this process counts
-    ///     as already running, even for reports from members that never accepted it
+    ///   as already running, even for reports from members that never accepted it
     public LaterStarts(long settledAfterNanos) {
         this.settledAfterNanos = settledAfterNanos;
     }

@@ -3,7 +3,7 @@ package dev.ensemble.server.zookeeper.files;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// A file in a [DataFolder]. Its string form is its location, for messages.
+/// A file in a [DataDirectory]. Its string form is its location, for messages.
 public interface DataFile {
     String name();
 

@@ -53,8 +53,8 @@ final class ExcessZnodes {
             case ZooKeeperTxn.SetAcl _,
                     ZooKeeperTxn.CreateSession _,
                     ZooKeeperTxn.Check _,
-                    ZooKeeperTxn.Refused _,
-                    ZooKeeperTxn.RefusedMulti _ -> {}
+                    ZooKeeperTxn.Rejected _,
+                    ZooKeeperTxn.RejectedMulti _ -> {}
         }
     }
 

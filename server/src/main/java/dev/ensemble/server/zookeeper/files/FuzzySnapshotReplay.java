@@ -165,7 +165,7 @@ public final class FuzzySnapshotReplay {
             }
             case ZooKeeperTxn.Multi(List<ZooKeeperTxn.Change> parts) ->
                     parts.forEach(part -> apply(txn, part));
-            case ZooKeeperTxn.Check _, ZooKeeperTxn.Refused _, ZooKeeperTxn.RefusedMulti _ -> {}
+            case ZooKeeperTxn.Check _, ZooKeeperTxn.Rejected _, ZooKeeperTxn.RejectedMulti _ -> {}
         }
     }
 

@@ -75,7 +75,7 @@ final class ImportedHistory {
         try {
             replay.apply(txn);
         } catch (IllegalArgumentException e) {
-            throw new DamagedFileException(file, offset, String.valueOf(e.getMessage()));
+            throw new CorruptFileException(file, offset, String.valueOf(e.getMessage()));
         }
         last = zxid;
         digest = txn.digest();

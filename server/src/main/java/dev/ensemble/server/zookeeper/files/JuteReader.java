@@ -80,8 +80,8 @@ public final class JuteReader {
         return at == end && !fill();
     }
 
-    public DamagedFileException damaged(String reason) {
-        return new DamagedFileException(file, offset(), reason);
+    public CorruptFileException damaged(String reason) {
+        return new CorruptFileException(file, offset(), reason);
     }
 
     private boolean fill() throws IOException {

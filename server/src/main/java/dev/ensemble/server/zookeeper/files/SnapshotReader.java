@@ -44,7 +44,7 @@ public final class SnapshotReader {
     /// Reads a snapshot.
     ///
     /// @return the highest zxid of which the file may contain some change
-    /// @throws DamagedFileException if the file is corrupt
+    /// @throws CorruptFileException if the file is corrupt
     static long read(DataFile from, FuzzySnapshotReplay into, ProgressListener progress)
             throws IOException {
         String file = from.toString();
@@ -60,13 +60,13 @@ public final class SnapshotReader {
                     ? new GZIPInputStream(raw, 1 << 16)
                     : file.endsWith(SNAPPY) ? new SnappyInput(raw) : raw;
         } catch (ZipException | EOFException e) {
-            throw new DamagedFileException(file, 0, "cannot be decompressed: " + e.getMessage());
+            throw new CorruptFileException(file, 0, "cannot be decompressed: " + e.getMessage());
         }
     }
 
     private long read(ProgressListener progress) throws IOException {
         if (in.readInt() != MAGIC || in.readInt() != VERSION) {
-            throw new DamagedFileException(in.file(), 0, "this is not a snapshot of ZooKeeper");
+            throw new CorruptFileException(in.file(), 0, "this is not a snapshot of ZooKeeper");
         }
         long _ = in.readLong(); // Database id, always -1.
         long highest = state(progress);
@@ -143,7 +143,7 @@ public final class SnapshotReader {
                 digest.add(znode);
             }
         } catch (IllegalArgumentException e) {
-            throw new DamagedFileException(
+            throw new CorruptFileException(
                     in.file(), offset, Objects.requireNonNull(e.getMessage()));
         }
         return Math.max(czxid, Math.max(mzxid, pzxid));

@@ -39,7 +39,7 @@ public final class TxnLogReader {
 
     private TxnLogReader() {}
 
-    /// @throws DamagedFileException if a transaction is corrupt and intact ones follow it
+    /// @throws CorruptFileException if a transaction is corrupt and intact ones follow it
     static End read(DataFile log, Sink sink) throws IOException {
         String file = log.toString();
         try (InputStream in = new BufferedInputStream(log.open(0), 1 << 16)) {
@@ -52,7 +52,7 @@ public final class TxnLogReader {
             int magic = ByteBuffer.wrap(header).getInt();
             int version = ByteBuffer.wrap(header).getInt(4);
             if (magic != MAGIC || version != VERSION) {
-                throw new DamagedFileException(
+                throw new CorruptFileException(
                         file, 0, "this is not a transaction log of ZooKeeper");
             }
             long at = HEADER_BYTES;
@@ -73,7 +73,7 @@ public final class TxnLogReader {
     private static End end(DataFile log, long last, long at) throws IOException {
         try {
             return new End(last, findEnd(log, at), false);
-        } catch (DamagedFileException e) {
+        } catch (CorruptFileException e) {
             // A running server has since written the transaction that was missing or incomplete.
             try (InputStream in = log.open(at)) {
                 if (txn(in, in.readNBytes(FRAME_BYTES), log.size() - at - FRAME_BYTES) == null) {
@@ -120,7 +120,7 @@ public final class TxnLogReader {
     ///
     /// @param at where the next transaction should begin
     /// @return the length of an incomplete last write: the bytes from there up to the last one that
-    ///     is not zero
+    ///   is not zero
     private static long findEnd(DataFile log, long at) throws IOException {
         byte[] rest;
         try (InputStream in = log.open(Math.min(at, log.size()))) {
@@ -157,7 +157,7 @@ public final class TxnLogReader {
                         && mark < rest.length
                         && rest[mark] == END_MARK
                         && sum(rest, i + FRAME_BYTES, length) == bytes.getLong(i)) {
-                    throw new DamagedFileException(
+                    throw new CorruptFileException(
                             log.toString(),
                             at,
                             "incomplete transaction, but a valid one follows at offset "

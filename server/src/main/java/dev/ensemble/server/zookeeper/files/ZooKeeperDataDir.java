@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 
 /// The data directories of one ZooKeeper server, which must be stopped. Read-only.
 public final class ZooKeeperDataDir {
-    private static final String VERSION_FOLDER = "version-2";
+    private static final String VERSION_DIRECTORY = "version-2";
     private static final Pattern SNAPSHOT =
             Pattern.compile("snapshot\\.([0-9a-f]{1,16})(?:\\.gz|\\.snappy)?");
     private static final Pattern LOG = Pattern.compile("log\\.([0-9a-f]{1,16})");
@@ -46,7 +46,7 @@ public final class ZooKeeperDataDir {
     ///   begins with it
     private record NumberedFile(long zxid, DataFile file) {}
 
-    private final DataFolder folder;
+    private final DataDirectory directory;
     private final List<NumberedFile> snapshots;
     private final List<NumberedFile> logs;
     private final long acceptedEpoch;
@@ -54,13 +54,13 @@ public final class ZooKeeperDataDir {
     private final long lastZxid;
 
     private ZooKeeperDataDir(
-            DataFolder folder,
+            DataDirectory directory,
             List<NumberedFile> snapshots,
             List<NumberedFile> logs,
             long acceptedEpoch,
             long currentEpoch,
             long lastZxid) {
-        this.folder = folder;
+        this.directory = directory;
         this.snapshots = snapshots;
         this.logs = logs;
         this.acceptedEpoch = acceptedEpoch;
@@ -72,28 +72,31 @@ public final class ZooKeeperDataDir {
     ///
     /// @param dataDir as in the server's `zoo.cfg`, or the directory `version-2` itself
     /// @param dataLogDir the same as `dataDir` if the server has no separate one
-    /// @throws DamagedFileException if that log is corrupt
+    /// @throws CorruptFileException if that log is corrupt
     /// @throws FileNotFoundException if there is no ZooKeeper data, or a separate log directory has
-    ///     no log
+    ///   no log
     public static ZooKeeperDataDir open(Path dataDir, Path dataLogDir) throws IOException {
-        return open(new DiskFolder(dataDir), new DiskFolder(dataLogDir));
+        return open(new DiskDirectory(dataDir), new DiskDirectory(dataLogDir));
     }
 
     /// Returns whether one of these directories on this host has a snapshot or a log in
     /// `version-2`.
     public static boolean existsIn(Path dataDir, Path dataLogDir) throws IOException {
-        return !listFiles(new DiskFolder(dataDir.resolve(VERSION_FOLDER)), "snapshot.", SNAPSHOT)
+        return !listFiles(
+                                new DiskDirectory(dataDir.resolve(VERSION_DIRECTORY)),
+                                "snapshot.",
+                                SNAPSHOT)
                         .isEmpty()
-                || !listFiles(new DiskFolder(dataLogDir.resolve(VERSION_FOLDER)), "log.", LOG)
+                || !listFiles(new DiskDirectory(dataLogDir.resolve(VERSION_DIRECTORY)), "log.", LOG)
                         .isEmpty();
     }
 
     /// Opens directories on this host or in a bucket.
-    public static ZooKeeperDataDir open(DataFolder dataDir, DataFolder dataLogDir)
+    public static ZooKeeperDataDir open(DataDirectory dataDir, DataDirectory dataLogDir)
             throws IOException {
-        DataFolder data = versionFolder(dataDir);
+        DataDirectory data = versionDirectory(dataDir);
         List<NumberedFile> snapshots = listFiles(data, "snapshot.", SNAPSHOT);
-        DataFolder log = versionFolder(dataLogDir);
+        DataDirectory log = versionDirectory(dataLogDir);
         List<NumberedFile> logs = listFiles(log, "log.", LOG);
         if (snapshots.isEmpty() && logs.isEmpty()) {
             throw new FileNotFoundException(
@@ -120,12 +123,12 @@ public final class ZooKeeperDataDir {
 
     /// Returns the names in a directory, which may show that its data is in a subdirectory. If it
     /// is empty or missing, returns the names in the nearest ancestor that has any.
-    private static String content(DataFolder folder) throws IOException {
-        List<String> names = folder.names(MAX_LISTED);
+    private static String content(DataDirectory directory) throws IOException {
+        List<String> names = directory.names(MAX_LISTED);
         if (!names.isEmpty()) {
             return "the directory contains " + String.join(", ", names);
         }
-        for (DataFolder above = folder.parent(); above != null; above = above.parent()) {
+        for (DataDirectory above = directory.parent(); above != null; above = above.parent()) {
             try {
                 names = above.names(MAX_LISTED);
             } catch (IOException _) {
@@ -139,16 +142,16 @@ public final class ZooKeeperDataDir {
         return "the directory is empty";
     }
 
-    private static DataFolder versionFolder(DataFolder folder) throws IOException {
-        DataFolder below = folder.folder(VERSION_FOLDER);
-        return below == null ? folder : below;
+    private static DataDirectory versionDirectory(DataDirectory directory) throws IOException {
+        DataDirectory below = directory.directory(VERSION_DIRECTORY);
+        return below == null ? directory : below;
     }
 
     /// Sorted by zxid.
     private static List<NumberedFile> listFiles(
-            DataFolder folder, String beginning, Pattern pattern) throws IOException {
+            DataDirectory directory, String beginning, Pattern pattern) throws IOException {
         var found = new ArrayList<NumberedFile>();
-        for (DataFile each : folder.files(beginning)) {
+        for (DataFile each : directory.files(beginning)) {
             Matcher name = pattern.matcher(each.name());
             if (name.matches()) {
                 found.add(new NumberedFile(Long.parseUnsignedLong(name.group(1), 16), each));
@@ -159,8 +162,8 @@ public final class ZooKeeperDataDir {
     }
 
     /// Returns the epoch in a file; 0 if the file does not exist, as for a standalone server.
-    private static long readEpoch(DataFolder folder, String name) throws IOException {
-        for (DataFile file : folder.files(name)) {
+    private static long readEpoch(DataDirectory directory, String name) throws IOException {
+        for (DataFile file : directory.files(name)) {
             if (file.name().equals(name)) {
                 String text;
                 try (InputStream in = file.open(0)) {
@@ -169,7 +172,7 @@ public final class ZooKeeperDataDir {
                                     new String(in.readNBytes(MAX_EPOCH_BYTES), UTF_8).strip());
                 }
                 if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > MAX_EPOCH) {
-                    throw new DamagedFileException(
+                    throw new CorruptFileException(
                             file.toString(), 0, "'" + text + "' is not an epoch");
                 }
                 return Long.parseLong(text);
@@ -186,8 +189,8 @@ public final class ZooKeeperDataDir {
     }
 
     /// Returns the data directory as passed to [#open].
-    public DataFolder folder() {
-        return folder;
+    public DataDirectory directory() {
+        return directory;
     }
 
     /// Returns the highest epoch that this server has accepted from a candidate.
@@ -212,7 +215,7 @@ public final class ZooKeeperDataDir {
                         && currentEpoch >= EXPORTED_EPOCH;
         return !logs.isEmpty() || isExport
                 ? null
-                : folder
+                : directory
                         + " has snapshots but no log.*, so every write after "
                         + Zxid.text(lastZxid)
                         + " would be lost";
@@ -254,7 +257,7 @@ public final class ZooKeeperDataDir {
             if (same != null) {
                 throw new IOException(
                         "%s and %s are the same server (%s): give each server once"
-                                .formatted(same.folder, each.folder, each.identity()));
+                                .formatted(same.directory, each.directory, each.identity()));
             }
             if (!each.equals(newest) && !each.logs.isEmpty()) {
                 each.compareWith(newest);
@@ -263,15 +266,15 @@ public final class ZooKeeperDataDir {
     }
 
     private String identity() throws IOException {
-        for (DataFile file : folder.files("myid")) {
+        for (DataFile file : directory.files("myid")) {
             if (file.name().equals("myid")) {
                 try (InputStream in = file.open(0)) {
                     return "myid " + new String(in.readNBytes(MAX_EPOCH_BYTES), UTF_8).strip();
                 }
             }
         }
-        DataFolder data = versionFolder(folder);
-        return data instanceof DiskFolder(Path path) && Files.exists(path)
+        DataDirectory data = versionDirectory(directory);
+        return data instanceof DiskDirectory(Path path) && Files.exists(path)
                 ? path.toRealPath().toString()
                 : data.toString();
     }
@@ -300,7 +303,8 @@ public final class ZooKeeperDataDir {
                             && !Arrays.equals(header, Arrays.copyOf(txn, HEADER_BYTES))) {
                         throw new IOException(
                                 "%s and %s belong to different ensembles: their transactions %s differ"
-                                        .formatted(folder, other.folder, Zxid.text(zxid(txn))));
+                                        .formatted(
+                                                directory, other.directory, Zxid.text(zxid(txn))));
                     }
                 });
     }
@@ -309,7 +313,7 @@ public final class ZooKeeperDataDir {
     ///
     /// @param acceptsMissing whether to continue if files are missing
     /// @param upTo later transactions are ignored
-    /// @throws DamagedFileException if a required file is corrupt
+    /// @throws CorruptFileException if a required file is corrupt
     /// @throws MissingDataException if files are missing, unless `acceptsMissing`
     ImportedHistory read(
             HashKey key,
@@ -319,13 +323,13 @@ public final class ZooKeeperDataDir {
             ProgressListener progress)
             throws IOException {
         var passedOver = new ArrayList<String>();
-        DamagedFileException damage = null;
+        CorruptFileException damage = null;
         for (NumberedFile snapshot : snapshots.reversed()) {
             var replay = new FuzzySnapshotReplay(key, heap);
             long highest;
             try {
                 highest = SnapshotReader.read(snapshot.file(), replay, progress);
-            } catch (DamagedFileException e) {
+            } catch (CorruptFileException e) {
                 passedOver.add("ignored " + e.getMessage());
                 damage = e;
                 continue;
@@ -338,7 +342,7 @@ public final class ZooKeeperDataDir {
             if (history.last() < Math.min(lastZxid, upTo)) {
                 history.reportMissing(
                         "without the ignored files, "
-                                + folder
+                                + directory
                                 + " ends with "
                                 + Zxid.text(history.last())
                                 + " instead of "
@@ -354,7 +358,7 @@ public final class ZooKeeperDataDir {
     /// Reads the logs without a snapshot, which needs a log that begins with the very first
     /// transaction.
     private ImportedHistory fromLogs(
-            @Nullable DamagedFileException damage,
+            @Nullable CorruptFileException damage,
             boolean acceptsMissing,
             long upTo,
             ProgressListener progress,
@@ -363,7 +367,9 @@ public final class ZooKeeperDataDir {
             List<String> passedOver)
             throws IOException {
         if (logs.isEmpty() || (damage != null && !acceptsMissing)) {
-            throw damage == null ? new MissingDataException(folder + " contains no log") : damage;
+            throw damage == null
+                    ? new MissingDataException(directory + " contains no log")
+                    : damage;
         }
         long first = logs.getFirst().zxid();
         var replay = new FuzzySnapshotReplay(key, heap);
@@ -371,7 +377,7 @@ public final class ZooKeeperDataDir {
         history.notes().addAll(passedOver);
         if (Zxid.counter(first) != 1 || Zxid.epoch(first) > 1) {
             history.reportMissing(
-                    folder
+                    directory
                             + " contains no snapshot, and its log begins with "
                             + Zxid.text(first)
                             + ": earlier transactions are missing. Are the snapshots in"
@@ -379,7 +385,7 @@ public final class ZooKeeperDataDir {
         }
         replay(history, upTo, progress);
         replay.requireLoaded(heap);
-        history.finish(folder.toString(), 0);
+        history.finish(directory.toString(), 0);
         return history;
     }
 

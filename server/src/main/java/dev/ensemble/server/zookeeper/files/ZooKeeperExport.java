@@ -27,32 +27,32 @@ import java.util.stream.Stream;
 ///
 /// @param snapshot the snapshot file
 /// @param zxid the snapshot's zxid. Its epoch is later than any that clients have seen from
-///     Ensemble
+///   Ensemble
 /// @param sessions number of sessions that are preserved
 /// @param endedSessions number of sessions that are closed, since ZooKeeper would not accept their
-///     passwords
+///   passwords
 /// @param containers number of container znodes, which only ZooKeeper 3.5 and later understands
 /// @param ttlNodes number of TTL nodes, which are lost unless the server has
-///     `zookeeper.extendedTypesEnabled=true`
+///   `zookeeper.extendedTypesEnabled=true`
 public record ZooKeeperExport(
         Path snapshot, long zxid, int sessions, int endedSessions, int containers, int ttlNodes) {
-    private static final String VERSION_FOLDER = "version-2";
+    private static final String VERSION_DIRECTORY = "version-2";
 
-    /// @param folder need not exist, and must hold no ZooKeeper data
+    /// @param directory need not exist, and must hold no ZooKeeper data
     /// @throws FileAlreadyExistsException if it holds ZooKeeper data
-    public static ZooKeeperExport write(Tree tree, Path folder, ProgressListener progress)
+    public static ZooKeeperExport write(Tree tree, Path directory, ProgressListener progress)
             throws IOException {
         long epoch = Zxid.epochAfterDataLoss(Zxid.epoch(tree.zxid()), System.currentTimeMillis());
-        return write(tree, folder, epoch, epoch, progress);
+        return write(tree, directory, epoch, epoch, progress);
     }
 
     /// Writes the tree as the beginning of a given epoch.
     ///
     /// @param acceptedEpoch ZooKeeper's next leader takes a later one
     public static ZooKeeperExport write(
-            Tree tree, Path folder, long epoch, long acceptedEpoch, ProgressListener progress)
+            Tree tree, Path directory, long epoch, long acceptedEpoch, ProgressListener progress)
             throws IOException {
-        Path files = folder.resolve(VERSION_FOLDER);
+        Path files = directory.resolve(VERSION_DIRECTORY);
         if (Files.exists(files)) {
             try (Stream<Path> found = Files.list(files)) {
                 if (found.findAny().isPresent()) {
@@ -108,7 +108,7 @@ public record ZooKeeperExport(
                     out -> out.write(Long.toString(value).getBytes(StandardCharsets.US_ASCII)));
         }
         AtomicFile.sync(files);
-        AtomicFile.sync(folder);
+        AtomicFile.sync(directory);
         return new ZooKeeperExport(
                 snapshot, zxid, whole.sessionCount(), ended, containers, ttlNodes);
     }

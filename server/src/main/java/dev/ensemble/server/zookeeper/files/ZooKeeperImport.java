@@ -21,7 +21,7 @@ import java.util.TreeMap;
 /// @param tree the tree after the last transaction
 /// @param from the server that the data comes from
 /// @param afterEpoch Ensemble must begin with a later epoch than this one. Clients have seen this
-///     epoch, or new sessions in it could get the id of an imported one
+///   epoch, or new sessions in it could get the id of an imported one
 /// @param notes notes for the user: what was ignored or dropped, and why
 public record ZooKeeperImport(
         Tree tree, ZooKeeperDataDir from, long afterEpoch, List<String> notes) {
@@ -53,7 +53,7 @@ public record ZooKeeperImport(
     /// Reads the server with the newest data: the one that ZooKeeper would elect as leader if these
     /// servers were started.
     ///
-    /// @throws DamagedFileException if a required file is corrupt
+    /// @throws CorruptFileException if a required file is corrupt
     /// @throws MissingDataException if files are missing and the options do not accept that
     public static ZooKeeperImport read(
             List<ZooKeeperDataDir> servers, HashKey key, Options options, ProgressListener progress)

@@ -15,7 +15,7 @@ import java.util.List;
 ///
 /// @param session session of the client that requested it
 /// @param cxid number of the request in its session; 0 if the ensemble generated the transaction
-///     itself
+///   itself
 /// @param digest digest of the whole tree after it, see [TreeDigest]; null before ZooKeeper 3.6
 public record ZooKeeperTxn(
         long session, int cxid, long zxid, long timeMillis, Change change, @Nullable Long digest) {
@@ -46,12 +46,12 @@ public record ZooKeeperTxn(
     public record Check(String path) implements Change {}
 
     /// A rejected request. It only uses up a zxid.
-    public record Refused(Code code) implements Change {}
+    public record Rejected(Code code) implements Change {}
 
     /// A rejected multi.
     ///
-    /// @param codes as in [dev.ensemble.server.model.Txn.RefusedMulti]
-    public record RefusedMulti(List<Code> codes) implements Change {}
+    /// @param codes as in [dev.ensemble.server.model.Txn.RejectedMulti]
+    public record RejectedMulti(List<Code> codes) implements Change {}
 
     private static final int CREATE = 1;
     private static final int DELETE = 2;
@@ -149,7 +149,7 @@ public record ZooKeeperTxn(
                 int _ = in.readInt();
                 yield new Check(path);
             }
-            case ERROR -> new Refused(code(in.readInt()));
+            case ERROR -> new Rejected(code(in.readInt()));
             default -> throw in.damaged("a transaction of the unknown type " + type);
         };
     }
@@ -191,6 +191,6 @@ public record ZooKeeperTxn(
                 parts.add(change(in.part(part, offset), type, session));
             }
         }
-        return failed ? new RefusedMulti(List.copyOf(codes)) : new Multi(List.copyOf(parts));
+        return failed ? new RejectedMulti(List.copyOf(codes)) : new Multi(List.copyOf(parts));
     }
 }

@@ -9,7 +9,7 @@ import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.zookeeper.files.DamagedFileException;
+import dev.ensemble.server.zookeeper.files.CorruptFileException;
 import dev.ensemble.server.zookeeper.files.FuzzySnapshotReplay;
 import dev.ensemble.server.zookeeper.files.TreeDigest;
 import dev.ensemble.server.zookeeper.files.ZooKeeperSessions;
@@ -111,7 +111,7 @@ final class MirroredTree {
     ///
     /// @return the transaction with its result; null if the tree contained it, or may have
     /// @throws OutOfStepException if transactions before it are missing, or if the tree differs
-    ///     afterwards and a new copy may help
+    ///   afterwards and a new copy may help
     @Nullable MirroredTxn apply(String link, byte[] bytes, long offset) throws IOException {
         ZooKeeperTxn txn = ZooKeeperTxn.read(link, bytes, offset);
         long last = tree.zxid();
@@ -144,7 +144,7 @@ final class MirroredTree {
         try {
             replay.apply(txn);
         } catch (IllegalArgumentException e) {
-            throw new DamagedFileException(link, offset, String.valueOf(e.getMessage()));
+            throw new CorruptFileException(link, offset, String.valueOf(e.getMessage()));
         }
         if (txn.change() instanceof ZooKeeperTxn.CreateSession(int timeoutMillis)) {
             putSession(replay.tree(), txn.session(), timeoutMillis, owner);

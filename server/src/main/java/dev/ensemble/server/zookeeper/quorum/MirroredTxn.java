@@ -6,5 +6,5 @@ import dev.ensemble.server.tree.AppliedTxn;
 ///
 /// @param session session of the client that requested it; for a new session, its own id
 /// @param cxid number of the request in its session; 0 if the ensemble generated the transaction
-///     itself
+///   itself
 public record MirroredTxn(long session, int cxid, AppliedTxn applied) {}

@@ -5,7 +5,7 @@ import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.zookeeper.files.DamagedFileException;
+import dev.ensemble.server.zookeeper.files.CorruptFileException;
 import dev.ensemble.server.zookeeper.files.FuzzySnapshotReplay;
 import dev.ensemble.server.zookeeper.files.JuteReader;
 import dev.ensemble.server.zookeeper.files.SnapshotReader;
@@ -85,7 +85,7 @@ public final class ObserverLink {
         /// The mirror is in sync with a leader, and this state is certain.
         ///
         /// @param since all transactions since the last call, or since the beginning of the link;
-        ///     null if a snapshot has replaced the tree
+        ///   null if a snapshot has replaced the tree
         void advanced(Mirrored now, @Nullable List<MirroredTxn> since);
 
         /// The leader has answered [ObserverRequest#revalidate]. Responses come in the order of the
@@ -145,7 +145,7 @@ public final class ObserverLink {
     /// @throws EOFException if the leader has closed the connection
     /// @throws OutOfStepException if the leader's transactions do not match the tree
     /// @throws LostHistoryException if the mirror must not continue without an administrator's
-    ///     decision
+    ///   decision
     public void follow(Mirrored from, boolean copiesAll) throws IOException {
         long last = copiesAll ? Zxid.NONE : from.tree().zxid();
         long epoch = introduce(QuorumPacket.OBSERVERINFO, FIRST_SERVER_ID + myid, from, last);
@@ -488,7 +488,7 @@ public final class ObserverLink {
         return packet;
     }
 
-    private DamagedFileException unexpected(QuorumPacket packet) {
+    private CorruptFileException unexpected(QuorumPacket packet) {
         return in.damaged(
                 "unexpected packet of type " + packet.type() + " at " + Zxid.text(packet.zxid()));
     }

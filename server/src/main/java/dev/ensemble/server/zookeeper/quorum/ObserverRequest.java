@@ -112,7 +112,7 @@ public final class ObserverRequest {
     /// Returns why this request must not be sent to a leader; null if it may be.
     ///
     /// @param isBefore35 whether the ensemble runs ZooKeeper 3.4
-    public static @Nullable Code refusal(Request.Write write, boolean isBefore35) {
+    public static @Nullable Code rejection(Request.Write write, boolean isBefore35) {
         return switch (write) {
             case Request.Create create when create.path() == null -> Code.MARSHALLING_ERROR;
             case Request.Create create when create.acl() == null -> Code.INVALID_ACL;
@@ -129,7 +129,7 @@ public final class ObserverRequest {
                     boolean isPart =
                             switch (part) {
                                 case Request.Create _, Request.Delete _, Request.SetData _ ->
-                                        refusal(part, isBefore35) == null;
+                                        rejection(part, isBefore35) == null;
                                 case Request.Check(var path, int _) -> path != null;
                                 default -> false;
                             };
@@ -150,14 +150,14 @@ public final class ObserverRequest {
                 || create.flags() > LAST_OLD_FLAGS;
     }
 
-    /// Forwards a write that has no [#refusal].
+    /// Forwards a write that has no [#rejection].
     ///
     /// @param cxid returned with the transaction of the write
     /// @param identities all identities of the client
-    /// @param isBefore35 see [#refusal]
+    /// @param isBefore35 see [#rejection]
     public static ObserverRequest write(
             long session, int cxid, Request.Write write, List<Id> identities, boolean isBefore35) {
-        if (refusal(write, isBefore35) != null) {
+        if (rejection(write, isBefore35) != null) {
             throw new IllegalArgumentException("a leader must not get " + write);
         }
         Request.Write plain = withoutCreate2(write);

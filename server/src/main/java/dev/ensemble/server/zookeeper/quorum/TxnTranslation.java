@@ -44,12 +44,12 @@ final class TxnTranslation {
                     new Txn.Multi(
                             parts.stream().map(part -> translate(part, session, tree)).toList());
             case ZooKeeperTxn.Check(String path) -> new Txn.Check(path);
-            case ZooKeeperTxn.Refused(Code code) -> new Txn.Refused(code);
+            case ZooKeeperTxn.Rejected(Code code) -> new Txn.Rejected(code);
             // No client may see SESSION_MOVED. Its connection is closed, as after any other write.
-            case ZooKeeperTxn.RefusedMulti(List<Code> codes) ->
+            case ZooKeeperTxn.RejectedMulti(List<Code> codes) ->
                     codes.contains(Code.SESSION_MOVED)
-                            ? new Txn.Refused(Code.SESSION_MOVED)
-                            : new Txn.RefusedMulti(codes);
+                            ? new Txn.Rejected(Code.SESSION_MOVED)
+                            : new Txn.RejectedMulti(codes);
             // Only for an id that cannot be that of a session here, see ZooKeeperSessions.
             case ZooKeeperTxn.CreateSession _ -> NOTHING;
         };

@@ -31,7 +31,7 @@ final class BucketTest {
     private static final long PART = 5 << 20;
     private static final int MANY = 1_000_000;
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     @SuppressWarnings("NullAway.Init") // Set before each test.
     private S3Server store;
@@ -45,9 +45,9 @@ final class BucketTest {
     @BeforeEach
     void start() throws Exception {
         store = new S3Server();
-        bucket = store.bucket(S3Server.credentials(folder), PART, Duration.ZERO);
+        bucket = store.bucket(S3Server.credentials(directory), PART, Duration.ZERO);
         new Random(1).nextBytes(content);
-        file = Files.write(folder.resolve("content"), content);
+        file = Files.write(directory.resolve("content"), content);
     }
 
     @AfterEach
@@ -72,7 +72,7 @@ final class BucketTest {
         try (InputStream in = bucket.open("a/b", 100)) {
             assertEquals(100, in.readAllBytes().length);
         }
-        bucket.upload(Files.write(folder.resolve("small"), new byte[] {1}), "a/c");
+        bucket.upload(Files.write(directory.resolve("small"), new byte[] {1}), "a/c");
         bucket.upload(file, "a/d/e");
         bucket.upload(file, "a-b");
         assertEquals(List.of("b", "c"), bucket.names("a/").stream().sorted().toList());
@@ -125,7 +125,7 @@ final class BucketTest {
 
     @Test
     void outageLongerThanTheFirstAttemptsIsWaitedOut() throws IOException {
-        try (Bucket patient = store.bucket(folder, PART, Duration.ofDays(1))) {
+        try (Bucket patient = store.bucket(directory, PART, Duration.ofDays(1))) {
             assertFalse(patient.exists("a/b"));
             store.relay().cut(7, PART / 2);
             patient.upload(file, "a/b");
@@ -135,7 +135,7 @@ final class BucketTest {
 
     @Test
     void storeThatDiesDuringTheReadBackLeavesNoBackupAndRepeatingWorks() throws IOException {
-        var place = new BucketBackupLocation(bucket, "a/b.ensemble", folder);
+        var place = new BucketBackupLocation(bucket, "a/b.ensemble", directory);
         store.relay().dieAfterDownloading(PART / 2);
         assertThrows(IOException.class, () -> place.store(file));
         store.relay().revive();
@@ -163,7 +163,7 @@ final class BucketTest {
     void storeThatRejectsTheTemporaryKeyOrTheCopyGetsTheBackupDirectly(String request, int status)
             throws IOException {
         store.relay().reject(request, status);
-        new BucketBackupLocation(bucket, "a/b.ensemble", folder).store(file);
+        new BucketBackupLocation(bucket, "a/b.ensemble", directory).store(file);
         assertTrue(store.relay().hasRejected());
         assertEquals(List.of("b.ensemble"), bucket.names("a/"));
         assertArrayEquals(content, read("a/b.ensemble"));
@@ -183,7 +183,7 @@ final class BucketTest {
     }
 
     @Test
-    void damagedPartIsRefused() throws IOException {
+    void damagedPartIsRejected() throws IOException {
         store.relay().flipUploads(MANY);
         IOException failure = assertThrows(IOException.class, () -> bucket.upload(file, "a/b"));
         assertTrue(
@@ -193,7 +193,7 @@ final class BucketTest {
         assertFalse(bucket.exists("a/b"));
     }
 
-    private IOException refusal(String name, Path credentials) throws IOException {
+    private IOException rejection(String name, Path credentials) throws IOException {
         var access = new Bucket.Access(store.endpoint(), "us-east-1", true, credentials);
         try (Bucket other = Bucket.of(name, access)) {
             return assertThrows(IOException.class, () -> other.exists("a/b"));
@@ -207,23 +207,23 @@ final class BucketTest {
 
     @Test
     void errorsContainTheStoresMessage() throws IOException {
-        assertMessage("NoSuchBucket", refusal("nothing-here", folder));
-        Files.writeString(folder.resolve(Bucket.SECRET_KEY), "wrong");
-        assertMessage("s3://vault: cannot be listed: ", refusal(S3Server.BUCKET, folder));
-        assertMessage("SignatureDoesNotMatch", refusal(S3Server.BUCKET, folder));
-        Files.writeString(folder.resolve(Bucket.ACCESS_KEY), "nobody");
-        assertMessage("InvalidAccessKeyId", refusal(S3Server.BUCKET, folder));
+        assertMessage("NoSuchBucket", rejection("nothing-here", directory));
+        Files.writeString(directory.resolve(Bucket.SECRET_KEY), "wrong");
+        assertMessage("s3://vault: cannot be listed: ", rejection(S3Server.BUCKET, directory));
+        assertMessage("SignatureDoesNotMatch", rejection(S3Server.BUCKET, directory));
+        Files.writeString(directory.resolve(Bucket.ACCESS_KEY), "nobody");
+        assertMessage("InvalidAccessKeyId", rejection(S3Server.BUCKET, directory));
     }
 
     @Test
     void credentialsThatAreMissingAreNamed() throws IOException {
-        Files.delete(folder.resolve(Bucket.SECRET_KEY));
-        var access = new Bucket.Access(store.endpoint(), "us-east-1", true, folder);
+        Files.delete(directory.resolve(Bucket.SECRET_KEY));
+        var access = new Bucket.Access(store.endpoint(), "us-east-1", true, directory);
         IOException failure =
                 assertThrows(IOException.class, () -> Bucket.of(S3Server.BUCKET, access));
         assertMessage("AWS_SECRET_ACCESS_KEY is missing or empty", failure);
-        Files.writeString(folder.resolve(Bucket.SECRET_KEY), "x");
-        Files.writeString(folder.resolve(Bucket.TRUSTED), "no certificate");
+        Files.writeString(directory.resolve(Bucket.SECRET_KEY), "x");
+        Files.writeString(directory.resolve(Bucket.TRUSTED), "no certificate");
         failure = assertThrows(IOException.class, () -> Bucket.of(S3Server.BUCKET, access));
         assertMessage("ca.crt", failure);
     }

@@ -45,10 +45,10 @@ public final class S3Server {
     }
 
     /// Writes valid credentials into a directory, and returns that directory.
-    public static Path credentials(Path folder) throws IOException {
-        Files.writeString(folder.resolve(Bucket.ACCESS_KEY), ID + "\n");
-        Files.writeString(folder.resolve(Bucket.SECRET_KEY), KEY);
-        return folder;
+    public static Path credentials(Path directory) throws IOException {
+        Files.writeString(directory.resolve(Bucket.ACCESS_KEY), ID + "\n");
+        Files.writeString(directory.resolve(Bucket.SECRET_KEY), KEY);
+        return directory;
     }
 
     /// Returns the bucket, with uploads in parts of this size.

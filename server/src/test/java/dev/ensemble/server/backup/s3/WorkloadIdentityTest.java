@@ -41,7 +41,7 @@ final class WorkloadIdentityTest {
                     "aws.region",
                     "aws.disableEc2Metadata");
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     @SuppressWarnings("NullAway.Init") // Set before each test.
     private HttpServer amazon;
@@ -108,7 +108,7 @@ final class WorkloadIdentityTest {
     }
 
     private Path token() throws IOException {
-        return Files.writeString(folder.resolve("token"), "of-the-pod");
+        return Files.writeString(directory.resolve("token"), "of-the-pod");
     }
 
     @Test

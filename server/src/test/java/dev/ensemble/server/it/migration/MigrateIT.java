@@ -50,7 +50,7 @@ final class MigrateIT {
                     "joining",
                     "running as a member");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final List<MigratingHost> hosts = new ArrayList<>();
 
     @AfterEach
@@ -59,11 +59,11 @@ final class MigrateIT {
     }
 
     private Path config(int id) {
-        return folder.resolve("zoo" + id + ".cfg");
+        return directory.resolve("zoo" + id + ".cfg");
     }
 
     private ZooKeeperProcesses startServers(int count) throws Exception {
-        var servers = new ZooKeeperProcesses(folder, count);
+        var servers = new ZooKeeperProcesses(directory, count);
         for (int id : servers.ids()) {
             servers.start(id);
         }
@@ -105,14 +105,14 @@ final class MigrateIT {
 
     /// Starts the first ZooKeeper server on a free port, as if it started first after a reboot.
     private void assertCannotStart(ZooKeeperProcesses servers) throws Exception {
-        Path other = folder.resolve("other-port.cfg");
+        Path other = directory.resolve("other-port.cfg");
         Files.writeString(
                 other,
                 Files.readString(config(1))
                         .replace(
                                 "clientPort=" + servers.clientPort(1),
                                 "clientPort=" + FreePorts.take()));
-        Path log = folder.resolve("other-port.log");
+        Path log = directory.resolve("other-port.log");
         Process server =
                 new ProcessBuilder(
                                 ZooKeeperJvm.command(

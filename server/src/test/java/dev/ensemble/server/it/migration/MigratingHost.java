@@ -30,7 +30,7 @@ final class MigratingHost implements AutoCloseable {
     private volatile boolean hasExited;
 
     /// @param interruptAt prefixes of progress lines. The first host to print one removes it and is
-    ///     interrupted
+    ///   interrupted
     /// @param interrupt sends the signal
     MigratingHost(
             Path config,

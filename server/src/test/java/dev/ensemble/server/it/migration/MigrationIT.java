@@ -32,7 +32,7 @@ final class MigrationIT {
     /// ZooKeeper limits a session to 20 ticks, and the session has to outlive the start of members.
     private static final int TICK_MILLIS = LASTING_SESSION_MILLIS / 20;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// The session id and password that a client keeps when it loses its server.
     private record SavedSession(long session, byte[] password) {}
@@ -68,15 +68,15 @@ final class MigrationIT {
 
     @Test
     void aSessionOutlivesMigrationBothWays() throws Exception {
-        Path old = Files.createDirectory(folder.resolve("old"));
+        Path old = Files.createDirectory(directory.resolve("old"));
         SavedSession saved = new SavedSession(0, new byte[0]);
         try (var server = EmbeddedZooKeeper.start(old, TICK_MILLIS)) {
             saved = visit(server.connectString(), saved, "/s-0000000001");
         }
-        Path back = folder.resolve("back");
+        Path back = directory.resolve("back");
         try (var members =
                 new MemberProcesses(
-                        Files.createDirectory(folder.resolve("ours")), 1, 1, List.of())) {
+                        Files.createDirectory(directory.resolve("ours")), 1, 1, List.of())) {
             String config = members.configFile(1).toString();
             run("import", "zookeeper", old.toString(), "--config", config, "--myid", "1");
             members.start(1);
@@ -93,7 +93,7 @@ final class MigrationIT {
     /// copies the data and gets its vote back by itself.
     @Test
     void allMembersBeginTogether() throws Exception {
-        Path old = Files.createDirectory(folder.resolve("old"));
+        Path old = Files.createDirectory(directory.resolve("old"));
         SavedSession saved;
         try (var server = EmbeddedZooKeeper.start(old, TICK_MILLIS)) {
             saved =
@@ -102,7 +102,7 @@ final class MigrationIT {
                             new SavedSession(0, new byte[0]),
                             "/s-0000000001");
         }
-        try (var members = new MemberProcesses(folder, 3)) {
+        try (var members = new MemberProcesses(directory, 3)) {
             for (int id = 1; id <= 2; id++) {
                 run(
                         "import",

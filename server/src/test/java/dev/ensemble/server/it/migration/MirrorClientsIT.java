@@ -56,7 +56,7 @@ final class MirrorClientsIT {
 
     private static final int MAX_CUTS = 10;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
@@ -102,8 +102,10 @@ final class MirrorClientsIT {
     @Test
     void sessionsMoveBetweenZooKeeperAndItsMirror() throws Exception {
         var events = new LinkedBlockingQueue<WatchedEvent>();
-        try (var servers = new ZooKeeperProcesses(Files.createDirectory(folder.resolve("old")), 3);
-                var mirror = new MemberProcesses(Files.createDirectory(folder.resolve("new")), 1)) {
+        try (var servers =
+                        new ZooKeeperProcesses(Files.createDirectory(directory.resolve("old")), 3);
+                var mirror =
+                        new MemberProcesses(Files.createDirectory(directory.resolve("new")), 1)) {
             for (int id : servers.ids()) {
                 servers.start(id);
             }
@@ -134,7 +136,7 @@ final class MirrorClientsIT {
                 assertArrayEquals(bytes("3"), other.getData("/a", false, null));
 
                 requests(other);
-                refusals(other);
+                rejections(other);
 
                 // Closing a session deletes its ephemerals.
                 moved.close();
@@ -185,7 +187,7 @@ final class MirrorClientsIT {
         assertEquals(List.of(), client.getChildren("/a", false));
     }
 
-    private static void refusals(ZooKeeper client) {
+    private static void rejections(ZooKeeper client) {
         assertThrows(
                 KeeperException.NodeExistsException.class,
                 () -> client.create("/a", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
@@ -238,8 +240,10 @@ final class MirrorClientsIT {
 
     @Test
     void theCutCostsNoClientItsConnection() throws Exception {
-        try (var servers = new ZooKeeperProcesses(Files.createDirectory(folder.resolve("old")), 3);
-                var mirror = new MemberProcesses(Files.createDirectory(folder.resolve("new")), 1)) {
+        try (var servers =
+                        new ZooKeeperProcesses(Files.createDirectory(directory.resolve("old")), 3);
+                var mirror =
+                        new MemberProcesses(Files.createDirectory(directory.resolve("new")), 1)) {
             for (int id : servers.ids()) {
                 servers.start(id);
             }
@@ -274,8 +278,10 @@ final class MirrorClientsIT {
     @Test
     void takesOverWhenTheServersStop() throws Exception {
         var writers = new ArrayList<SteadyWriter>();
-        try (var servers = new ZooKeeperProcesses(Files.createDirectory(folder.resolve("old")), 3);
-                var mirror = new MemberProcesses(Files.createDirectory(folder.resolve("new")), 3)) {
+        try (var servers =
+                        new ZooKeeperProcesses(Files.createDirectory(directory.resolve("old")), 3);
+                var mirror =
+                        new MemberProcesses(Files.createDirectory(directory.resolve("new")), 3)) {
             for (int id : servers.ids()) {
                 servers.start(id);
             }
@@ -315,8 +321,10 @@ final class MirrorClientsIT {
     /// The mirror runs beside a ZooKeeper server, whose clients know only the ZooKeeper servers.
     @Test
     void takesThePortOfAServerThatStops() throws Exception {
-        try (var servers = new ZooKeeperProcesses(Files.createDirectory(folder.resolve("old")), 3);
-                var mirror = new MemberProcesses(Files.createDirectory(folder.resolve("new")), 1)) {
+        try (var servers =
+                        new ZooKeeperProcesses(Files.createDirectory(directory.resolve("old")), 3);
+                var mirror =
+                        new MemberProcesses(Files.createDirectory(directory.resolve("new")), 1)) {
             for (int id : servers.ids()) {
                 servers.start(id);
             }

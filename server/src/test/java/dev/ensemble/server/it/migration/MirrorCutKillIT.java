@@ -34,7 +34,7 @@ import java.util.List;
 final class MirrorCutKillIT {
     private static final int WRITES = 20;
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     private static ZooKeeperProcesses servers;
     private static int mirrors;
@@ -58,7 +58,7 @@ final class MirrorCutKillIT {
 
     @BeforeAll
     static void start() throws IOException {
-        servers = new ZooKeeperProcesses(Files.createDirectory(folder.resolve("old")), 3);
+        servers = new ZooKeeperProcesses(Files.createDirectory(directory.resolve("old")), 3);
         for (int id : servers.ids()) {
             servers.start(id);
         }
@@ -111,7 +111,7 @@ final class MirrorCutKillIT {
         while (!left.isEmpty()) {
             startMissingServers();
             String name = "mirror" + ++mirrors;
-            try (var mirror = new MirrorProcess(folder.resolve(name), servers)) {
+            try (var mirror = new MirrorProcess(directory.resolve(name), servers)) {
                 mirror.start();
                 mirror.awaitReady();
                 List<String> connectStrings =

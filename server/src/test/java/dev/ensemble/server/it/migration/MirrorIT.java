@@ -56,7 +56,7 @@ final class MirrorIT {
     /// Number of znodes under which the load writes.
     private static final int PARENTS = 20;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// Writes until it is told to stop, whatever happens to the servers.
     private static final class Load implements AutoCloseable {
@@ -180,8 +180,10 @@ final class MirrorIT {
 
     @Test
     void isEqualUnderLoadAndTakesThePlace() throws Exception {
-        try (var servers = new ZooKeeperProcesses(Files.createDirectory(folder.resolve("old")), 3);
-                var mirror = new MemberProcesses(Files.createDirectory(folder.resolve("new")), 1)) {
+        try (var servers =
+                        new ZooKeeperProcesses(Files.createDirectory(directory.resolve("old")), 3);
+                var mirror =
+                        new MemberProcesses(Files.createDirectory(directory.resolve("new")), 1)) {
             for (int id : servers.ids()) {
                 servers.start(id);
             }
@@ -210,7 +212,7 @@ final class MirrorIT {
             }
 
             // A warm copy: backups can be taken from it.
-            Path backup = folder.resolve("backup");
+            Path backup = directory.resolve("backup");
             CommandRun copied = run(mirror, "backup", backup.toString());
             assertEquals(0, copied.code(), copied::output);
             assertTrue(Files.size(backup) > 0);
@@ -218,9 +220,9 @@ final class MirrorIT {
             mirror.await("end of the load's lost sessions", () -> hasNoEphemerals(client));
 
             // ZooKeeper still has a client.
-            CommandRun refused = run(mirror, "mirror", "cut");
-            assertEquals(1, refused.code(), refused::output);
-            assertTrue(refused.output().contains("still has clients"), refused::output);
+            CommandRun rejected = run(mirror, "mirror", "cut");
+            assertEquals(1, rejected.code(), rejected::output);
+            assertTrue(rejected.output().contains("still has clients"), rejected::output);
             CommandRun status = run(mirror, "mirror", "status");
             assertEquals(0, status.code(), status::output);
 

@@ -36,10 +36,10 @@ final class MirrorProcess implements AutoCloseable {
     private final ZooKeeperProcesses servers;
     private final MemberProcesses members;
 
-    /// @param folder for the mirror's data and log; it must not exist
-    MirrorProcess(Path folder, ZooKeeperProcesses servers) throws IOException {
+    /// @param directory for the mirror's data and log; it must not exist
+    MirrorProcess(Path directory, ZooKeeperProcesses servers) throws IOException {
         this.servers = servers;
-        this.members = new MemberProcesses(Files.createDirectory(folder), 1);
+        this.members = new MemberProcesses(Files.createDirectory(directory), 1);
     }
 
     /// The program of the mirror, as users run it.

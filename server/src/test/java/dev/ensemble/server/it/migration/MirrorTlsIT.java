@@ -6,7 +6,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.it.ZooKeeperProcesses;
-import dev.ensemble.server.tls.TestAuthority;
+import dev.ensemble.server.tls.TestCa;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +28,7 @@ final class MirrorTlsIT {
     private static final int MIRROR = 1;
     private static final String PASSWORD = "secret";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static Map<String, Object> status(MemberProcesses mirror) throws InterruptedException {
         try {
@@ -66,15 +66,16 @@ final class MirrorTlsIT {
 
     @Test
     void zooKeeperIsMirroredWithACertificateThatItAccepts() throws Exception {
-        var authority = new TestAuthority("quorum");
-        var foreign = new TestAuthority("somebody else");
-        Path trusted = authority.pem(folder.resolve("ca.crt"));
+        var ca = new TestCa("quorum");
+        var foreign = new TestCa("somebody else");
+        Path trusted = ca.pem(directory.resolve("ca.crt"));
         String[] names = {"ip:127.0.0.1", "dns:localhost"};
-        Path own = authority.issue("CN=mirror", names).pair(folder, "tls");
-        Path password = Files.writeString(folder.resolve("password"), PASSWORD);
+        Path own = ca.issue("CN=mirror", names).pair(directory, "tls");
+        Path password = Files.writeString(directory.resolve("password"), PASSWORD);
         try (var zooKeeper =
-                        new ZooKeeperProcesses(Files.createDirectory(folder.resolve("old")), 2);
-                var mirror = new MemberProcesses(Files.createDirectory(folder.resolve("new")), 1)) {
+                        new ZooKeeperProcesses(Files.createDirectory(directory.resolve("old")), 2);
+                var mirror =
+                        new MemberProcesses(Files.createDirectory(directory.resolve("new")), 1)) {
             zooKeeper.configure(
                     """
                     sslQuorum=true
@@ -85,11 +86,10 @@ final class MirrorTlsIT {
                     ssl.quorum.trustStore.password=secret
                     """
                             .formatted(
-                                    authority
-                                            .issue("CN=zookeeper", names)
-                                            .store(folder.resolve("zk.jks"), "JKS", PASSWORD),
-                                    authority.trustStore(
-                                            folder.resolve("trusted.jks"), "JKS", PASSWORD)));
+                                    ca.issue("CN=zookeeper", names)
+                                            .store(directory.resolve("zk.jks"), "JKS", PASSWORD),
+                                    ca.trustStore(
+                                            directory.resolve("trusted.jks"), "JKS", PASSWORD)));
             for (int id : zooKeeper.ids()) {
                 zooKeeper.start(id);
             }
@@ -105,25 +105,24 @@ final class MirrorTlsIT {
                     "rejects the certificate of this mirror, which is for localhost, 127.0.0.1",
                     mirror,
                     servers,
-                    tls(foreign.issue("CN=mirror", names).pair(folder, "foreign"), trusted));
+                    tls(foreign.issue("CN=mirror", names).pair(directory, "foreign"), trusted));
             assertReason(
                     "rejects the certificate of this mirror, which is for elsewhere",
                     mirror,
                     servers,
-                    tls(
-                            authority.issue("CN=mirror", "dns:elsewhere").pair(folder, "else"),
-                            trusted));
+                    tls(ca.issue("CN=mirror", "dns:elsewhere").pair(directory, "else"), trusted));
             assertReason(
                     "its certificate is not accepted",
                     mirror,
                     servers,
-                    tls(own, foreign.pem(folder.resolve("foreign-ca.crt"))));
+                    tls(own, foreign.pem(directory.resolve("foreign-ca.crt"))));
 
             start(mirror, servers, tls(own, trusted));
             mirror.await("mirror", () -> "mirroring".equals(status(mirror).get("state")));
             mirror.kill(MIRROR);
             var stores =
-                    new ArrayList<>(tls(folder.resolve("zk.jks"), folder.resolve("trusted.jks")));
+                    new ArrayList<>(
+                            tls(directory.resolve("zk.jks"), directory.resolve("trusted.jks")));
             for (String store : List.of("keyStore", "trustStore")) {
                 stores.addAll(
                         List.of("--tls", "ssl.quorum." + store + ".passwordPath=" + password));

@@ -185,7 +185,7 @@ final class ClientTest {
     }
 
     @Test
-    void authenticationThatIsRefusedEndsTheSession() throws Exception {
+    void authenticationThatIsRejectedEndsTheSession() throws Exception {
         var events = new Events();
         try (Client client = start(events)) {
             Response answer = client.authenticate("bogus", new byte[0]);
@@ -232,7 +232,7 @@ final class ClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", ":1", "h:x", "h:0", "h:65536", "h:1,", "h:1//a"})
-    void refusesMalformedConnectStrings(String text) {
+    void rejectsMalformedConnectStrings(String text) {
         assertThrows(IllegalArgumentException.class, () -> ConnectString.parse(text));
     }
 }

@@ -20,18 +20,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/// Behavior that [FolderDisk] and the simulated [CrashingDisk] share.
+/// Behavior that [FileSystemDisk] and the simulated [CrashingDisk] share.
 final class DiskTest {
     enum Kind {
-        FOLDER,
+        DIRECTORY,
         SIMULATED
     }
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private Disk open(Kind kind) throws IOException {
         return switch (kind) {
-            case FOLDER -> FolderDisk.lock(folder.resolve("data"));
+            case DIRECTORY -> FileSystemDisk.lock(directory.resolve("data"));
             case SIMULATED -> new CrashingDisk();
         };
     }
@@ -50,8 +50,8 @@ final class DiskTest {
     /// A directory can be opened, but reading it fails like a bad sector does.
     @Test
     void readErrorNamesTheFile() throws IOException {
-        Files.createDirectory(folder.resolve("epochs"));
-        try (Disk.File file = FolderDisk.openReadOnly(folder).open("epochs")) {
+        Files.createDirectory(directory.resolve("epochs"));
+        try (Disk.File file = FileSystemDisk.openReadOnly(directory).open("epochs")) {
             var e =
                     assertThrows(
                             UnreadableException.class, () -> file.read(8, ByteBuffer.allocate(1)));
@@ -65,13 +65,13 @@ final class DiskTest {
         try (Disk disk = open(kind)) {
             assertEquals(List.of(), disk.list(Disk.ROOT));
             assertEquals(List.of(), disk.list("none"));
-            disk.makeFolder("log.1");
-            disk.makeFolder("log.1");
+            disk.makeDirectory("log.1");
+            disk.makeDirectory("log.1");
             put(disk, "log.1/b", 1);
             put(disk, "log.1/a", 2);
             put(disk, "x", 3);
-            disk.syncFolder("log.1");
-            disk.syncFolder(Disk.ROOT);
+            disk.syncDirectory("log.1");
+            disk.syncDirectory(Disk.ROOT);
             assertEquals(List.of("a", "b"), disk.list("log.1"));
             assertEquals(List.of("log.1", "x"), disk.list(Disk.ROOT));
             disk.rename("log.1/a", "log.1/b");
@@ -128,8 +128,8 @@ final class DiskTest {
     /// A symbolic link to itself cannot be looked up, not even by root.
     @Test
     void failedLookUpIsAnError() throws IOException {
-        try (Disk disk = open(Kind.FOLDER)) {
-            Path loop = folder.resolve("data/loop");
+        try (Disk disk = open(Kind.DIRECTORY)) {
+            Path loop = directory.resolve("data/loop");
             Files.createSymbolicLink(loop, loop);
             assertThrows(IOException.class, () -> disk.exists("loop"));
             assertThrows(IOException.class, () -> disk.list("loop"));
@@ -151,28 +151,29 @@ final class DiskTest {
 
     @Test
     void spaceIsAllocatedWithoutWriting() throws IOException {
-        Path file = folder.resolve("f");
+        Path file = directory.resolve("f");
         assertTrue(Preallocation.allocate(file, 1 << 20), "not possible on this system");
         assertEquals(1 << 20, Files.size(file));
     }
 
     @Test
-    void folderIsLockedForOneProcess() throws IOException {
-        try (Disk disk = open(Kind.FOLDER)) {
+    void directoryIsLockedForOneProcess() throws IOException {
+        try (Disk disk = open(Kind.DIRECTORY)) {
             assertEquals(List.of(), disk.list(Disk.ROOT));
             var e =
                     assertThrows(
-                            StoreException.class, () -> FolderDisk.lock(folder.resolve("data")));
+                            StoreException.class,
+                            () -> FileSystemDisk.lock(directory.resolve("data")));
             assertTrue(
                     String.valueOf(e.getMessage())
                             .contains(
                                     "(pid "
                                             + ProcessHandle.current().pid()
                                             + ") has the data directory "
-                                            + folder.resolve("data")),
+                                            + directory.resolve("data")),
                     e.getMessage());
         }
-        open(Kind.FOLDER).close();
+        open(Kind.DIRECTORY).close();
     }
 
     /// The crash tests rely on this.
@@ -182,7 +183,7 @@ final class DiskTest {
         put(disk, "unnamed", 1);
         assertFalse(disk.after(CrashingDisk.Loss.DROPPED, new Random(1)).exists("unnamed"));
         assertTrue(disk.after(CrashingDisk.Loss.KEPT, new Random(1)).exists("unnamed"));
-        disk.syncFolder(Disk.ROOT);
+        disk.syncDirectory(Disk.ROOT);
         try (Disk.File file = disk.open("unnamed")) {
             file.write(0, ByteBuffer.wrap(new byte[] {2, 3}));
         }
@@ -194,6 +195,6 @@ final class DiskTest {
         assertArrayEquals(new byte[] {2, 3}, kept.read("named"));
         disk.crashAfter(1);
         disk.delete("named");
-        assertThrows(CrashingDisk.Crash.class, () -> disk.syncFolder(Disk.ROOT));
+        assertThrows(CrashingDisk.Crash.class, () -> disk.syncDirectory(Disk.ROOT));
     }
 }

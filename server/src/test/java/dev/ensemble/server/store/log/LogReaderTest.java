@@ -9,7 +9,7 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.CrashingDisk;
 import dev.ensemble.server.store.DiskOperations;
-import dev.ensemble.server.store.FileStateEngine;
+import dev.ensemble.server.store.FileCheckpointEngine;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.TestStoreOptions;
 import dev.ensemble.server.store.disk.StoreOptions;
@@ -40,7 +40,7 @@ final class LogReaderTest {
         store =
                 Store.open(
                         disk,
-                        folder -> FileStateEngine.open(disk, folder),
+                        directory -> FileCheckpointEngine.open(disk, directory),
                         1,
                         HashKey.KNOWN,
                         SMALL,

@@ -79,8 +79,9 @@ final class CoordinationReserveTest {
     void nobodyCanUseUpThePartOfAnother() {
         for (String path : List.of("/a", "/b", "/c")) {
             var identities = List.of(new Id("digest", path + ":hash"));
-            var claim = new ClaimChange.Claim(path, path, identities, false, TenantLimits.NONE, -1);
-            tree = after(((ClaimChange.Decision.Propose) claim.decide(tree)).txn());
+            var registration =
+                    new TenantChange.Register(path, path, identities, false, TenantLimits.NONE, -1);
+            tree = after(((TenantChange.Decision.Propose) registration.decide(tree)).txn());
         }
         reserve = new CoordinationReserve(tree, ROOM);
         long start = tree.heapBytes();

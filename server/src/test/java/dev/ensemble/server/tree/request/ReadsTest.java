@@ -64,7 +64,7 @@ final class ReadsTest {
     @DisplayName(
             "b94, b95: reads check existence, then the READ permission; paths are not validated,"
                     + " and \"\" means /")
-    void refusals() {
+    void rejections() {
         for (String path : List.of("/x", "x", "//", "/a/", "/a//b", "/\0", "/a/b/c/d", "a")) {
             assertEquals(NO_NODE, read(new Request.GetData(path, false)), path);
             assertEquals(NO_NODE, read(new Request.GetChildren(path, false, true)), path);

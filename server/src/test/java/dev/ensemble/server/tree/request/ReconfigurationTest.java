@@ -112,13 +112,13 @@ final class ReconfigurationTest {
                         members);
     }
 
-    private Code refusal(
+    private Code rejection(
             @Nullable String joining,
             @Nullable String leaving,
             @Nullable String all,
             long version) {
         Txn txn = prepare(joining, leaving, all, version);
-        return assertInstanceOf(Txn.Refused.class, txn).code();
+        return assertInstanceOf(Txn.Rejected.class, txn).code();
     }
 
     private static String text(Txn txn) {
@@ -167,12 +167,14 @@ final class ReconfigurationTest {
         Txn grouped = prepare(null, null, THREE + "\ngroup.1=1:2,group.2=3,weight.2=5", -1);
         assertEquals(THREE + "\n" + groups + "version=10", text(grouped));
         assertEquals(
-                Code.BAD_ARGUMENTS, refusal(null, null, THREE + "\ngroup.1=1:2", -1), "3 in none");
+                Code.BAD_ARGUMENTS,
+                rejection(null, null, THREE + "\ngroup.1=1:2", -1),
+                "3 in none");
 
         tree = tree.apply(4, new TxnHeader(0, 0, 0, 0, 0), grouped).tree();
         assertEquals(QuorumConfig.HIGHEST_FEATURE_LEVEL, tree.ensemble().featureLevel());
-        assertEquals(Code.BAD_ARGUMENTS, refusal(null, "3", null, -1));
-        assertEquals(Code.BAD_ARGUMENTS, refusal("server.4=h:7:8", null, null, -1));
+        assertEquals(Code.BAD_ARGUMENTS, rejection(null, "3", null, -1));
+        assertEquals(Code.BAD_ARGUMENTS, rejection("server.4=h:7:8", null, null, -1));
         assertEquals(THREE + "\nversion=10", text(prepare(null, null, THREE, -1)));
 
         var old =
@@ -183,7 +185,7 @@ final class ReconfigurationTest {
         tree = tree.apply(5, new TxnHeader(0, 0, 0, 0, 0), old).tree();
         assertEquals(
                 Code.BAD_ARGUMENTS,
-                refusal(null, null, THREE + "\ngroup.1=1:2:3", -1),
+                rejection(null, null, THREE + "\ngroup.1=1:2:3", -1),
                 "not all members know groups");
     }
 
@@ -204,30 +206,30 @@ final class ReconfigurationTest {
             })
     @DisplayName("b258: invalid members and duplicate addresses are refused")
     void badArguments(String joining) {
-        assertEquals(Code.BAD_ARGUMENTS, refusal(joining, null, null, -1));
-        assertEquals(Code.BAD_ARGUMENTS, refusal(null, "one", null, -1));
+        assertEquals(Code.BAD_ARGUMENTS, rejection(joining, null, null, -1));
+        assertEquals(Code.BAD_ARGUMENTS, rejection(null, "one", null, -1));
     }
 
     @Test
     @DisplayName("b245, b251: a reconfig that leaves too few voters is refused")
     void tooFew() {
-        assertEquals(Code.BAD_ARGUMENTS, refusal(null, "1,2", null, -1));
+        assertEquals(Code.BAD_ARGUMENTS, rejection(null, "1,2", null, -1));
         minVoters = 1;
         assertEquals(
                 "server.3=h:5:6:participant\nversion=10", text(prepare(null, "1,2", null, -1)));
-        assertEquals(Code.BAD_ARGUMENTS, refusal(null, "1,2,3", null, -1));
+        assertEquals(Code.BAD_ARGUMENTS, rejection(null, "1,2,3", null, -1));
     }
 
     @Test
     @DisplayName("b257: a member can have several addresses if the option is set")
     void severalAddresses() {
         String line = "server.4=x:1:2|y:1:2:participant";
-        assertEquals(Code.BAD_ARGUMENTS, refusal(line, null, null, -1));
+        assertEquals(Code.BAD_ARGUMENTS, rejection(line, null, null, -1));
         multiAddress = true;
         assertTrue(text(prepare(line, null, null, -1)).contains(line + "\n"));
-        assertEquals(Code.BAD_ARGUMENTS, refusal("server.4=x:1:2|h:1:9", null, null, -1));
+        assertEquals(Code.BAD_ARGUMENTS, rejection("server.4=x:1:2|h:1:9", null, null, -1));
         at(QuorumConfig.ADDRESSES_FEATURE_LEVEL - 1);
-        assertEquals(Code.BAD_ARGUMENTS, refusal(line, null, null, -1), "not all know that");
+        assertEquals(Code.BAD_ARGUMENTS, rejection(line, null, null, -1), "not all know that");
         assertTrue(text(prepare("server.4=x:1:2", null, null, -1)).contains("server.4=x:1:2"));
     }
 
@@ -241,20 +243,20 @@ final class ReconfigurationTest {
         pending = true;
         hasQuorum = false;
         mayWrite = false;
-        assertEquals(Code.RECONFIG_DISABLED, refusal("x", null, null, 7));
+        assertEquals(Code.RECONFIG_DISABLED, rejection("x", null, null, 7));
         enabled = true;
-        assertEquals(Code.SESSION_MOVED, refusal("x", null, null, 7));
+        assertEquals(Code.SESSION_MOVED, rejection("x", null, null, 7));
         attach = 3;
-        assertEquals(Code.UNIMPLEMENTED, refusal("x", null, null, 7));
+        assertEquals(Code.UNIMPLEMENTED, rejection("x", null, null, 7));
         minVoters = 2;
-        assertEquals(Code.RECONFIG_IN_PROGRESS, refusal("x", null, null, 7));
+        assertEquals(Code.RECONFIG_IN_PROGRESS, rejection("x", null, null, 7));
         pending = false;
-        assertEquals(Code.BAD_VERSION, refusal("x", null, null, 7));
-        assertEquals(Code.BAD_ARGUMENTS, refusal("x", null, null, 1));
-        assertEquals(Code.NO_AUTH, refusal("server.999=x:1:2", null, null, 1));
-        assertEquals(Code.NEW_CONFIG_NO_QUORUM, refusal("server.4=x:1:2", null, null, 1));
+        assertEquals(Code.BAD_VERSION, rejection("x", null, null, 7));
+        assertEquals(Code.BAD_ARGUMENTS, rejection("x", null, null, 1));
+        assertEquals(Code.NO_AUTH, rejection("server.999=x:1:2", null, null, 1));
+        assertEquals(Code.NEW_CONFIG_NO_QUORUM, rejection("server.4=x:1:2", null, null, 1));
         hasQuorum = true;
-        assertEquals(Code.NO_AUTH, refusal("server.4=x:1:2", null, null, 1));
+        assertEquals(Code.NO_AUTH, rejection("server.4=x:1:2", null, null, 1));
         mayWrite = true;
         text(prepare("server.4=x:1:2", null, null, 1));
     }

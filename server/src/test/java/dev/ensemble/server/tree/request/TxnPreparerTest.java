@@ -61,7 +61,7 @@ public final class TxnPreparerTest {
     @DisplayName(
             "b47, b48, b49: a create fails if the parent is missing or ephemeral, or the znode"
                     + " exists")
-    void createRefused() {
+    void createRejected() {
         done(create("/a", 0));
         assertEquals(Code.NODE_EXISTS, code(create("/a", 0)));
         assertEquals(Code.NODE_EXISTS, code(create("/", 0)));
@@ -324,7 +324,7 @@ public final class TxnPreparerTest {
         done(new Request.CloseSession());
         writes.forEach(write -> assertEquals(Code.SESSION_EXPIRED, code(write)));
         assertEquals(
-                new Txn.RefusedMulti(List.of(Code.SESSION_EXPIRED, Code.RUNTIME_INCONSISTENCY)),
+                new Txn.RejectedMulti(List.of(Code.SESSION_EXPIRED, Code.RUNTIME_INCONSISTENCY)),
                 prepare(new Request.Multi(List.of(create("/a", 0), create("/b", 0)))));
         assertEquals(Code.SESSION_EXPIRED, code(new Request.Multi(List.of())));
     }
@@ -376,11 +376,11 @@ public final class TxnPreparerTest {
 
     @Test
     @DisplayName("b201, b202, b203, b206: if one part of a multi fails, none is applied")
-    void multiRefused() {
+    void multiRejected() {
         done(create("/a", 0));
         long digest = tree.digest();
         assertEquals(
-                new Txn.RefusedMulti(
+                new Txn.RejectedMulti(
                         List.of(
                                 Code.OK,
                                 Code.OK,
@@ -457,7 +457,7 @@ public final class TxnPreparerTest {
     @Test
     @DisplayName(
             "b90: a check outside a multi is not supported, and malformed requests are refused")
-    void refusedAsSuch() {
+    void rejectedAsSuch() {
         assertEquals(Code.UNIMPLEMENTED, code(new Request.Check("/", -1)));
         assertEquals(Code.MARSHALLING_ERROR, code(new Request.MalformedWrite(1)));
     }
@@ -486,8 +486,8 @@ public final class TxnPreparerTest {
     }
 
     private Code codeOfPart(Request.Write part) {
-        var refused = (Txn.RefusedMulti) prepare(new Request.Multi(List.of(part)));
-        return refused.codes().getFirst();
+        var rejected = (Txn.RejectedMulti) prepare(new Request.Multi(List.of(part)));
+        return rejected.codes().getFirst();
     }
 
     private @Nullable List<Acl> fixed(@Nullable List<Acl> acl) {
@@ -497,7 +497,7 @@ public final class TxnPreparerTest {
             assertEquals(new Txn.Create("/new", null, stored, 0), create);
             return stored;
         }
-        assertEquals(new Txn.Refused(Code.INVALID_ACL), set);
+        assertEquals(new Txn.Rejected(Code.INVALID_ACL), set);
         assertEquals(set, create);
         return null;
     }
@@ -512,7 +512,7 @@ public final class TxnPreparerTest {
     }
 
     private TxnResult apply(Txn txn) {
-        if (txn instanceof Txn.Refused) {
+        if (txn instanceof Txn.Rejected) {
             throw new AssertionError(txn);
         }
         AppliedTxn applied =
@@ -528,8 +528,8 @@ public final class TxnPreparerTest {
 
     private Code code(Request.Write request) {
         Txn txn = prepare(request);
-        assertInstanceOf(Txn.Refused.class, txn);
-        return ((Txn.Refused) txn).code();
+        assertInstanceOf(Txn.Rejected.class, txn);
+        return ((Txn.Rejected) txn).code();
     }
 
     private Txn prepare(Request.Write request) {

@@ -19,7 +19,7 @@ final class RunningServerTest {
     @Test
     void aLogThatGrowsWhileItIsReadIsNotCorrupt() throws IOException {
         DataFile whole =
-                new DiskFolder(Path.of("src/test/resources/zookeeper/3.8.4/data/version-2"))
+                new DiskDirectory(Path.of("src/test/resources/zookeeper/3.8.4/data/version-2"))
                         .files("log.1")
                         .getFirst();
         var offsets = new ArrayList<Long>();

@@ -39,7 +39,7 @@ import java.util.TreeMap;
 final class ZooKeeperExportTest {
     private static final String TTL_NODES = "zookeeper.extendedTypesEnabled";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @BeforeEach
     void allowTtlNodes() {
@@ -90,8 +90,8 @@ final class ZooKeeperExportTest {
                                 new Txn.Create("/pinned", null, Acl.OPEN, Owner.CONTAINER),
                                 new Txn.SetAcl("/pinned", Acl.OPEN, Owner.PINNED_ACL_VERSION)));
         Tree tree = Tree.initial().apply(1, new TxnHeader(0, 0, 0, 0, 0), changes).tree();
-        assertEquals(1, ZooKeeperExport.write(tree, folder, (_, _) -> {}).containers());
-        assertEquals(Set.of("/plain"), load(folder, new HashMap<>()).getContainers());
+        assertEquals(1, ZooKeeperExport.write(tree, directory, (_, _) -> {}).containers());
+        assertEquals(Set.of("/plain"), load(directory, new HashMap<>()).getContainers());
     }
 
     @ParameterizedTest
@@ -100,12 +100,12 @@ final class ZooKeeperExportTest {
         Tree tree =
                 ZooKeeperImportTest.read(Path.of("src/test/resources/zookeeper", version, "data"))
                         .tree();
-        ZooKeeperExport export = ZooKeeperExport.write(tree, folder, (_, _) -> {});
+        ZooKeeperExport export = ZooKeeperExport.write(tree, directory, (_, _) -> {});
         assertEquals(1, export.sessions());
         assertEquals(0, export.endedSessions());
         assertEquals(version.equals("3.9.5"), export.ttlNodes() > 0);
         var sessions = new HashMap<Long, Integer>();
-        DataTree found = load(folder, sessions);
+        DataTree found = load(directory, sessions);
         assertEquals(ZooKeeperImportTest.dump(tree), dump(found));
         assertEquals(export.zxid(), found.lastProcessedZxid);
         assertEquals(
@@ -114,12 +114,12 @@ final class ZooKeeperExportTest {
                         ZooKeeperImportTest.session(tree).timeoutMillis()),
                 sessions);
         // Importing it again gives the same tree.
-        Tree back = ZooKeeperImportTest.read(folder).tree();
+        Tree back = ZooKeeperImportTest.read(directory).tree();
         assertEquals(ZooKeeperImportTest.dump(tree), ZooKeeperImportTest.dump(back));
         assertEquals(found.getTreeDigest(), TreeDigest.of(back));
         assertThrows(
                 FileAlreadyExistsException.class,
-                () -> ZooKeeperExport.write(tree, folder, (_, _) -> {}));
+                () -> ZooKeeperExport.write(tree, directory, (_, _) -> {}));
     }
 
     @Test
@@ -138,17 +138,17 @@ final class ZooKeeperExportTest {
         var header = new TxnHeader(session, 1, 1, 2, 2);
         tree = tree.apply(zxid + 1, header, new Txn.Create("/日本", large, Acl.OPEN, 0)).tree();
         tree = tree.apply(zxid + 2, header, new Txn.Create("/e", null, Acl.OPEN, session)).tree();
-        ZooKeeperExport export = ZooKeeperExport.write(tree, folder, (_, _) -> {});
+        ZooKeeperExport export = ZooKeeperExport.write(tree, directory, (_, _) -> {});
         // ZooKeeper computes passwords from session ids, so it would reject this client's password.
         assertEquals(1, export.endedSessions());
         assertTrue(Zxid.epoch(export.zxid()) > Zxid.epoch(tree.zxid()));
         var sessions = new HashMap<Long, Integer>();
-        DataTree found = load(folder, sessions);
+        DataTree found = load(directory, sessions);
         assertEquals(Map.of(), sessions);
         assertNull(found.getNode("/e"));
         assertEquals(7, found.getData("/日本", new Stat(), null)[large.length - 1]);
         assertEquals(
                 Long.toString(Zxid.epoch(export.zxid())),
-                Files.readString(folder.resolve("version-2/acceptedEpoch")));
+                Files.readString(directory.resolve("version-2/acceptedEpoch")));
     }
 }

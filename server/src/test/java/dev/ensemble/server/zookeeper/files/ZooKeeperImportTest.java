@@ -37,9 +37,9 @@ import java.util.stream.Stream;
 ///
 /// The README of the test data describes how it was created.
 public final class ZooKeeperImportTest {
-    private static final Path FOLDERS = Path.of("src/test/resources/zookeeper");
+    private static final Path DIRECTORIES = Path.of("src/test/resources/zookeeper");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     static ZooKeeperImport read(Path server) throws IOException {
         return read(server, false);
@@ -106,7 +106,8 @@ public final class ZooKeeperImportTest {
 
     private static SortedMap<String, String> expected(String version) throws IOException {
         var lines = new TreeMap<String, String>();
-        for (String line : Files.readAllLines(FOLDERS.resolve(version).resolve("expected.txt"))) {
+        for (String line :
+                Files.readAllLines(DIRECTORIES.resolve(version).resolve("expected.txt"))) {
             lines.put(line.substring(0, line.indexOf('\t')), line);
         }
         return lines;
@@ -115,7 +116,7 @@ public final class ZooKeeperImportTest {
     @ParameterizedTest
     @ValueSource(strings = {"3.4.14", "3.5.10", "3.6.4", "3.7.2", "3.8.4", "3.9.5"})
     void everyFieldOfEveryZnodeIsImported(String version) throws IOException {
-        ZooKeeperImport read = read(FOLDERS.resolve(version).resolve("data"));
+        ZooKeeperImport read = read(DIRECTORIES.resolve(version).resolve("data"));
         SortedMap<String, String> expected = expected(version);
         SortedMap<String, String> found = dump(read.tree());
         if (version.startsWith("3.4")) {
@@ -130,8 +131,8 @@ public final class ZooKeeperImportTest {
 
     /// Returns a copy of the files of 3.9.5, which a test may corrupt.
     private Path copy() throws IOException {
-        Path files = Files.createDirectories(folder.resolve("version-2"));
-        try (Stream<Path> all = Files.list(FOLDERS.resolve("3.9.5/data/version-2"))) {
+        Path files = Files.createDirectories(directory.resolve("version-2"));
+        try (Stream<Path> all = Files.list(DIRECTORIES.resolve("3.9.5/data/version-2"))) {
             for (Path each : all.toList()) {
                 Files.copy(
                         each,
@@ -158,13 +159,14 @@ public final class ZooKeeperImportTest {
     ///
     /// @param what the corruption, for messages
     /// @param isCut whether the file was truncated, since a truncation between two transactions
-    ///     looks like the end of the log
+    ///   looks like the end of the log
     private void check(ZooKeeperImport whole, String what, boolean isCut) {
         ZooKeeperImport read;
         try {
-            read = read(folder);
+            read = read(directory);
         } catch (IOException e) {
-            assertTrue(String.valueOf(e.getMessage()).contains(folder.toString()), () -> what + e);
+            assertTrue(
+                    String.valueOf(e.getMessage()).contains(directory.toString()), () -> what + e);
             return;
         }
         if (read.tree().zxid() == whole.tree().zxid()) {
@@ -180,7 +182,7 @@ public final class ZooKeeperImportTest {
     @ValueSource(strings = {"snapshot", "log"})
     void damageIsAlwaysReported(String kind) throws IOException {
         Path file = newest(copy(), kind);
-        ZooKeeperImport whole = read(folder);
+        ZooKeeperImport whole = read(directory);
         byte[] good = Files.readAllBytes(file);
         int end = good.length;
         while (good[end - 1] == 0) {
@@ -199,26 +201,26 @@ public final class ZooKeeperImportTest {
     @Test
     void missingTransactionsAreReported() throws IOException {
         Path files = copy();
-        long last = read(folder).tree().zxid();
+        long last = read(directory).tree().zxid();
         // The newest snapshot is corrupt, and the log before it is missing.
         Path snapshot = newest(files, "snapshot");
         Files.write(snapshot, Arrays.copyOf(Files.readAllBytes(snapshot), 1000));
-        assertEquals(last, read(folder).tree().zxid());
+        assertEquals(last, read(directory).tree().zxid());
         Path log = newest(files, "log");
-        Path kept = Files.move(log, folder.resolve("kept"));
+        Path kept = Files.move(log, directory.resolve("kept"));
         Files.delete(newest(files, "log"));
         Files.move(kept, log);
-        var e = assertThrows(MissingDataException.class, () -> read(folder));
+        var e = assertThrows(MissingDataException.class, () -> read(directory));
         assertTrue(
                 String.valueOf(e.getMessage()).contains("transactions are missing"), e::toString);
-        ZooKeeperImport rest = read(folder, true);
+        ZooKeeperImport rest = read(directory, true);
         assertEquals(last, rest.tree().zxid());
         assertTrue(rest.notes().toString().contains("transactions are missing"));
     }
 
     /// A user who names only the `dataLogDir` must get an error and not a part of the data.
     @Test
-    void aLogWithoutItsSnapshotIsRefused() throws IOException {
+    void aLogWithoutItsSnapshotIsRejected() throws IOException {
         Path files = copy();
         try (Stream<Path> all = Files.list(files)) {
             for (Path each : all.toList()) {
@@ -228,29 +230,29 @@ public final class ZooKeeperImportTest {
                 }
             }
         }
-        var e = assertThrows(MissingDataException.class, () -> read(folder));
+        var e = assertThrows(MissingDataException.class, () -> read(directory));
         assertTrue(String.valueOf(e.getMessage()).contains("dataLogDir"), e::toString);
     }
 
     @Test
     void usesTheServerThatZooKeeperWouldElect() throws IOException {
-        Path old = FOLDERS.resolve("3.4.14/data");
+        Path old = DIRECTORIES.resolve("3.4.14/data");
         Files.writeString(copy().resolve("currentEpoch"), "1");
-        Files.writeString(folder.resolve("version-2/acceptedEpoch"), "4");
+        Files.writeString(directory.resolve("version-2/acceptedEpoch"), "4");
         ZooKeeperImport read =
                 ZooKeeperImport.read(
                         List.of(
-                                ZooKeeperDataDir.open(folder, folder),
+                                ZooKeeperDataDir.open(directory, directory),
                                 ZooKeeperDataDir.open(old, old)),
                         HashKey.KNOWN,
                         new ZooKeeperImport.Options(1, false, false),
                         (_, _) -> {});
-        assertEquals(folder.toString(), read.from().folder().toString());
+        assertEquals(directory.toString(), read.from().directory().toString());
         assertEquals(4, read.afterEpoch());
         assertNotNull(read.tree().stat("/data"));
     }
 
-    private static String refusal(Path dataDir, Path dataLogDir) {
+    private static String rejection(Path dataDir, Path dataLogDir) {
         var e =
                 assertThrows(
                         FileNotFoundException.class,
@@ -260,13 +262,13 @@ public final class ZooKeeperImportTest {
 
     /// Without its log a server lacks all that clients wrote after the last snapshot.
     @Test
-    void wrongFoldersAreAnsweredWithWhatIsThere() throws IOException {
+    void wrongDirectoriesAreAnsweredWithWhatIsThere() throws IOException {
         copy();
-        Files.createDirectory(folder.resolve("logs"));
-        String missing = refusal(folder.resolve("dta/zk"), folder.resolve("dta/zk"));
-        assertTrue(missing.startsWith(folder + "/dta/zk contains no ZooKeeper data"), missing);
-        assertTrue(missing.endsWith("and " + folder + " contains logs, version-2"), missing);
-        String noLog = refusal(folder, folder.resolve("logs"));
-        assertTrue(noLog.startsWith(folder + "/logs contains no log of ZooKeeper"), noLog);
+        Files.createDirectory(directory.resolve("logs"));
+        String missing = rejection(directory.resolve("dta/zk"), directory.resolve("dta/zk"));
+        assertTrue(missing.startsWith(directory + "/dta/zk contains no ZooKeeper data"), missing);
+        assertTrue(missing.endsWith("and " + directory + " contains logs, version-2"), missing);
+        String noLog = rejection(directory, directory.resolve("logs"));
+        assertTrue(noLog.startsWith(directory + "/logs contains no log of ZooKeeper"), noLog);
     }
 }

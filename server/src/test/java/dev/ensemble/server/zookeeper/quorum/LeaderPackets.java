@@ -173,7 +173,7 @@ public final class LeaderPackets {
                     Jute.Strings.UTF_8.write(out, path);
                 }
             }
-            case Txn.Refused(var code) -> {
+            case Txn.Rejected(var code) -> {
                 out.writeInt(ERROR);
                 out.writeInt(code.number());
             }

@@ -36,7 +36,7 @@ import java.util.TreeMap;
 ///
 /// The README of the test data describes how the links were recorded.
 final class ObserverLinkTest implements ObserverLink.Listener {
-    private static final Path FOLDERS = Path.of("src/test/resources/zookeeper");
+    private static final Path DIRECTORIES = Path.of("src/test/resources/zookeeper");
     private static final int PING = QuorumPacket.PING;
 
     private ObserverLink.Mirrored mirrored = ObserverLink.Mirrored.of(Tree.initial(HashKey.KNOWN));
@@ -85,7 +85,7 @@ final class ObserverLinkTest implements ObserverLink.Listener {
     }
 
     private void follow(String version, String link) throws IOException {
-        follow(Files.readAllBytes(FOLDERS.resolve(version).resolve(link)));
+        follow(Files.readAllBytes(DIRECTORIES.resolve(version).resolve(link)));
     }
 
     @ParameterizedTest
@@ -108,7 +108,8 @@ final class ObserverLinkTest implements ObserverLink.Listener {
 
         SortedMap<String, String> found = ZooKeeperImportTest.dump(mirrored.tree());
         var expected = new TreeMap<String, String>();
-        for (String line : Files.readAllLines(FOLDERS.resolve(version).resolve("mirrored.txt"))) {
+        for (String line :
+                Files.readAllLines(DIRECTORIES.resolve(version).resolve("mirrored.txt"))) {
             expected.put(line.substring(0, line.indexOf('\t')), line);
         }
         if (version.startsWith("3.4")) {

@@ -12,18 +12,18 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 final class TxnTranslationTest {
-    private static Txn refused(Code... codes) {
+    private static Txn rejected(Code... codes) {
         return TxnTranslation.translate(
-                new ZooKeeperTxn.RefusedMulti(List.of(codes)), 1, Tree.initial());
+                new ZooKeeperTxn.RejectedMulti(List.of(codes)), 1, Tree.initial());
     }
 
     @Test
-    void aMultiFromAConnectionWithoutItsSessionIsRefusedAsAWhole() {
+    void aMultiFromAConnectionWithoutItsSessionIsRejectedAsAWhole() {
         assertEquals(
-                new Txn.Refused(Code.SESSION_MOVED),
-                refused(Code.SESSION_MOVED, Code.RUNTIME_INCONSISTENCY));
+                new Txn.Rejected(Code.SESSION_MOVED),
+                rejected(Code.SESSION_MOVED, Code.RUNTIME_INCONSISTENCY));
         assertEquals(
-                new Txn.RefusedMulti(List.of(Code.OK, Code.NO_NODE)),
-                refused(Code.OK, Code.NO_NODE));
+                new Txn.RejectedMulti(List.of(Code.OK, Code.NO_NODE)),
+                rejected(Code.OK, Code.NO_NODE));
     }
 }

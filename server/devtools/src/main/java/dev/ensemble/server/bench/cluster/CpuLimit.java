@@ -24,9 +24,7 @@ final class CpuLimit implements AutoCloseable {
     /// @throws IOException if the caller may not create control groups on this machine
     static CpuLimit of(double cores) throws IOException {
         long quota = Math.round(cores * PERIOD_MICROS);
-        Path first =
-                ROOT.resolve(
-                        "cpu"); // cgroup v1 has a directory for each controller.
+        Path first = ROOT.resolve("cpu"); // cgroup v1 has a directory for each controller.
         if (Files.isDirectory(first)) {
             Path group = Files.createTempDirectory(first, "ensemble-");
             Files.writeString(group.resolve("cpu.cfs_period_us"), "" + PERIOD_MICROS);

@@ -88,11 +88,11 @@ public enum Library {
     /// Downloads the jars that the directory lacks, and returns all of them.
     ///
     /// @throws IOException with the reason and a workaround if a jar cannot be downloaded
-    public List<Path> fetch(URI repository, Path folder) throws IOException {
-        Files.createDirectories(folder);
+    public List<Path> fetch(URI repository, Path directory) throws IOException {
+        Files.createDirectories(directory);
         List<Path> files = new ArrayList<>();
         for (Jar jar : jars) {
-            Path file = folder.resolve(jar.name());
+            Path file = directory.resolve(jar.name());
             if (!Files.exists(file) || !sha256(file).equals(jar.sha256())) {
                 fetch(URI.create(repository + "/" + jar.path()), jar, file);
             }

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 public final class Comparison {
     /// @param rounds measurements of each load for each product, alternately
     /// @param warmUp duration of full load on each product after its start, while the JVMs compile.
-    ///     Each load also has its own warm-up of a quarter of that
+    ///   Each load also has its own warm-up of a quarter of that
     /// @param time duration of each measurement
     /// @param znodes number of znodes with which the servers are started; 0: not measured
     /// @param heapMegabytes the heap whose capacity is measured

@@ -27,7 +27,7 @@ public final class CpuTime {
     }
 
     /// @param stat content of `/proc/PID/stat`; the program's name, in parentheses, may contain
-    ///     spaces
+    ///   spaces
     static long parse(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         // The first element here is the line's third field, the state. Fields 14 and 15 are utime

@@ -49,7 +49,7 @@ public final class LoadGenerator {
     private final String root;
     private final CountDownLatch connecting;
     private final CountDownLatch closing;
-    private final AtomicInteger refused = new AtomicInteger();
+    private final AtomicInteger rejected = new AtomicInteger();
     private final AtomicInteger lost = new AtomicInteger();
     private final LongAdder errors = new LongAdder();
     private final Histogram reads = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
@@ -148,7 +148,7 @@ public final class LoadGenerator {
         try {
             connect(group);
             if (!connecting.await(SESSION_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                    || refused.get() > 0) {
+                    || rejected.get() > 0) {
                 throw new IOException("some connections got no session");
             }
             TimeUnit.NANOSECONDS.sleep(plan.warmUp().toNanos());
@@ -229,7 +229,7 @@ public final class LoadGenerator {
 
     void connected(boolean hasSession) {
         if (!hasSession) {
-            refused.incrementAndGet();
+            rejected.incrementAndGet();
         }
         connecting.countDown();
     }

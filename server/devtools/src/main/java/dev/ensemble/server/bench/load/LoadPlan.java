@@ -10,7 +10,7 @@ import java.util.List;
 /// @param where servers, over which the connections are spread evenly
 /// @param outstanding maximum number of pending requests on each connection
 /// @param ratePerSecond requests per second of all connections together; 0: each reply triggers the
-///     next request
+///   next request
 /// @param readPercent percentage of reads; all other requests are writes
 /// @param dataBytes size of each znode's data, and of each write
 /// @param znodes number of znodes, each used equally often

@@ -31,21 +31,21 @@ final class ComparisonTest {
     }
 
     @Test
-    void jarsAreFetchedOnce(@TempDir Path folder) throws Exception {
-        List<Path> jars = Library.ZOOKEEPER.fetch(localRepository(), folder);
+    void jarsAreFetchedOnce(@TempDir Path directory) throws Exception {
+        List<Path> jars = Library.ZOOKEEPER.fetch(localRepository(), directory);
         assertEquals(5, jars.size());
-        assertEquals(jars, Library.ZOOKEEPER.fetch(URI.create("file:/nowhere"), folder));
+        assertEquals(jars, Library.ZOOKEEPER.fetch(URI.create("file:/nowhere"), directory));
         Files.writeString(jars.getFirst(), "damaged");
-        String says = refusal(URI.create("file:/nowhere"), folder);
+        String says = rejection(URI.create("file:/nowhere"), directory);
         assertTrue(says.startsWith("cannot fetch file:/nowhere/org/apache/zookeeper/"), says);
         assertTrue(says.contains("--repository"), says);
     }
 
     /// The versions that benchmarks download are those that they are compiled against.
     @Test
-    void downloadedJarsAreThoseOfTheBuild(@TempDir Path folder) throws Exception {
+    void downloadedJarsAreThoseOfTheBuild(@TempDir Path directory) throws Exception {
         for (Library library : Library.values()) {
-            for (Path jar : library.fetch(localRepository(), folder)) {
+            for (Path jar : library.fetch(localRepository(), directory)) {
                 String name = jar.getFileName().toString();
                 assertTrue(System.getProperty("java.class.path").contains(name), name);
             }
@@ -53,21 +53,23 @@ final class ComparisonTest {
     }
 
     @Test
-    void aJarWithAnotherChecksumIsRefused(@TempDir Path folder) throws Exception {
-        Path repository = folder.resolve("repository");
+    void aJarWithAnotherChecksumIsRejected(@TempDir Path directory) throws Exception {
+        Path repository = directory.resolve("repository");
         Path jar = repository.resolve("org/apache/zookeeper/zookeeper/3.9.5/zookeeper-3.9.5.jar");
         Files.createDirectories(jar.resolve(".."));
         Files.writeString(jar, "something else");
         String says =
-                refusal(
+                rejection(
                         URI.create(repository.toUri().toString().replaceAll("/$", "")),
-                        folder.resolve("jars"));
+                        directory.resolve("jars"));
         assertTrue(says.contains("has the SHA-256 "), says);
     }
 
-    private static String refusal(URI repository, Path folder) {
+    private static String rejection(URI repository, Path directory) {
         return ""
-                + assertThrows(IOException.class, () -> Library.ZOOKEEPER.fetch(repository, folder))
+                + assertThrows(
+                                IOException.class,
+                                () -> Library.ZOOKEEPER.fetch(repository, directory))
                         .getMessage();
     }
 

@@ -30,15 +30,15 @@ import java.util.Set;
 /// plaintext port is closed.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
-class OwnAuthorityIT {
+class OwnCaIT {
     private static final String NAME = "orders";
 
     @Test
-    void ownAuthorityIsRotatedUnderLoad(Scenario story) {
+    void ownCaIsRotatedUnderLoad(Scenario story) {
         EnsembleView ensemble = story.orders(3);
         story.report()
                 .say("from apply to Ready: " + Report.seconds(story.awaitHealthy(ensemble, 3)));
-        var steps = new Steps(story, ensemble, story.folder().resolve("trusted.pem"));
+        var steps = new Steps(story, ensemble, story.directory().resolve("trusted.pem"));
         try (Clients clients = story.clients(ensemble)) {
             steps.toTls(clients);
             clients.finishAndCheck();
@@ -47,7 +47,7 @@ class OwnAuthorityIT {
         var secure = new Clients.Options(Clients.SESSION_MILLIS, steps.trustFile());
         try (Clients clients = story.clients(ensemble, secure)) {
             steps.signAnew(clients);
-            steps.replaceAuthority(clients);
+            steps.replaceCa(clients);
             steps.closePlaintext(clients);
             clients.finishAndCheck();
         }
@@ -86,7 +86,7 @@ class OwnAuthorityIT {
             story.report().say("renewed certificates are in use after " + Report.seconds(took));
         }
 
-        void replaceAuthority(Clients clients) {
+        void replaceCa(Clients clients) {
             Map<String, String> uids = ensemble.uids();
             String before = trust();
             tls(

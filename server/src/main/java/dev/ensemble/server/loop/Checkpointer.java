@@ -37,8 +37,8 @@ import java.util.random.RandomGenerator;
 ///
 /// Owned by the peer thread, except for [#flushMicros], [#diskIsLow], [#isStoring] and
 /// [#postponedReason].
-public final class StateFlusher {
-    private static final Logger LOG = LoggerFactory.getLogger(StateFlusher.class);
+public final class Checkpointer {
+    private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
 
     /// Up to this much log can be checkpointed within a fraction of a second.
     private static final long MAX_BYTES_AT_STOP = 8 << 20;
@@ -74,7 +74,7 @@ public final class StateFlusher {
     /// @param bytes maximum size of the log between checkpoints
     /// @param seconds maximum time between checkpoints, if the log has any new entries
     /// @param failed receives an error after which the process must stop
-    public StateFlusher(
+    public Checkpointer(
             Store store,
             long bytes,
             int seconds,
@@ -88,7 +88,7 @@ public final class StateFlusher {
         this.random = random;
         this.lastFlushNanos = nowNanos;
         this.share = random.nextDouble(LEAST_SHARE, 1);
-        this.storedZxid = new AtomicLong(store.stateZxid());
+        this.storedZxid = new AtomicLong(store.checkpointZxid());
     }
 
     /// Decides whether to write a checkpoint now. Called once per turn.

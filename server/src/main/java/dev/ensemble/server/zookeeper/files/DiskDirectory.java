@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// A directory on a disk of this host.
-record DiskFolder(Path path) implements DataFolder {
+record DiskDirectory(Path path) implements DataDirectory {
     private record DiskFile(Path path) implements DataFile {
         @Override
         public String name() {
@@ -37,9 +37,9 @@ record DiskFolder(Path path) implements DataFolder {
     }
 
     @Override
-    public @Nullable DataFolder folder(String name) {
+    public @Nullable DataDirectory directory(String name) {
         Path below = path.resolve(name);
-        return Files.isDirectory(below) ? new DiskFolder(below) : null;
+        return Files.isDirectory(below) ? new DiskDirectory(below) : null;
     }
 
     @Override
@@ -67,9 +67,9 @@ record DiskFolder(Path path) implements DataFolder {
     }
 
     @Override
-    public @Nullable DataFolder parent() {
+    public @Nullable DataDirectory parent() {
         Path above = path.toAbsolutePath().getParent();
-        return above == null ? null : new DiskFolder(above);
+        return above == null ? null : new DiskDirectory(above);
     }
 
     @Override

@@ -6,15 +6,15 @@ import dev.ensemble.server.shell.client.Response;
 import java.io.Serial;
 
 /// The server has rejected a request. The message is that of `zkCli.sh`.
-final class RefusedException extends Exception {
+final class RejectedException extends Exception {
     @Serial private static final long serialVersionUID = 1;
 
-    RefusedException(String message) {
+    RejectedException(String message) {
         super(message);
     }
 
-    static RefusedException of(Response answer, String path) {
-        return new RefusedException(text(answer, path));
+    static RejectedException of(Response answer, String path) {
+        return new RejectedException(text(answer, path));
     }
 
     private static String text(Response answer, String path) {

@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /// A change that the operator requests at the znode of a [Tenant]. Each change describes the
 /// desired state, so it may be retried, even on another leader.
-public sealed interface ClaimChange {
+public sealed interface TenantChange {
     /// Maximum number of valid passwords. Beyond that, the oldest ones are retired.
     int MAX_DIGESTS = 10;
 
@@ -36,7 +36,7 @@ public sealed interface ClaimChange {
         record Nothing() implements Decision {}
 
         /// The change is not possible.
-        record Refuse(String reason) implements Decision {}
+        record Reject(String reason) implements Decision {}
     }
 
     /// Returns what to do in this version of the tree.
@@ -48,8 +48,9 @@ public sealed interface ClaimChange {
     /// holds; null if it would not. A change that raises no quota always passes.
     default @Nullable String overcommitment(Tree outlook, long limitBytes) {
         return switch (this) {
-            case Claim claim ->
-                    QuotaCheck.overcommitment(claim.path(), claim.limits(), outlook, limitBytes);
+            case Register request ->
+                    QuotaCheck.overcommitment(
+                            request.path(), request.limits(), outlook, limitBytes);
             case SetLimits set ->
                     QuotaCheck.overcommitment(set.path(), set.limits(), outlook, limitBytes);
             case CorrectAcls _, ForgetRetired _, Revoke _, Inspect _, EndAccess _, Delete _ -> null;
@@ -61,29 +62,29 @@ public sealed interface ClaimChange {
     /// @param identities digests of one user, and `x509` and `sasl` names
     /// @param keepsOthers whether other passwords stay valid
     /// @param maxTenants how many tenants may share this owner's prefix up to the first slash; -1
-    ///     for no limit. Checked only for a new tenant
-    record Claim(
+    ///   for no limit. Checked only for a new tenant
+    record Register(
             String path,
             String owner,
             List<Id> identities,
             boolean keepsOthers,
             TenantLimits limits,
             long maxTenants)
-            implements ClaimChange {
+            implements TenantChange {
         /// Limits the size of the tenant's record while ACLs are still being rewritten.
         private static final int MAX_RETIRED = 32;
 
         @Override
         public Decision decide(Tree outlook) {
             Tenant present = outlook.tenants().at(path);
-            String refusal = present == null ? refusalOfNew(outlook) : refusal(present);
-            if (refusal != null) {
-                return new Decision.Refuse(refusal);
+            String rejection = present == null ? rejectionOfNew(outlook) : rejection(present);
+            if (rejection != null) {
+                return new Decision.Reject(rejection);
             }
             if (!identities.stream().allMatch(Tenant::isDigest)
                     && outlook.ensemble().featureLevel() < QuorumConfig.UNDO_FEATURE_LEVEL) {
                 // A leader of an earlier release would lock such a tenant out of its new znodes.
-                return new Decision.Refuse(
+                return new Decision.Reject(
                         "x509 and sasl identities need feature level "
                                 + QuorumConfig.UNDO_FEATURE_LEVEL
                                 + ": upgrade all members, then run ensemble admin"
@@ -117,7 +118,7 @@ public sealed interface ClaimChange {
             return List.copyOf(valid);
         }
 
-        private @Nullable String refusal(Tenant present) {
+        private @Nullable String rejection(Tenant present) {
             if (!present.owner().equals(owner)) {
                 return path + " belongs to " + present.owner();
             }
@@ -129,7 +130,7 @@ public sealed interface ClaimChange {
                     : null;
         }
 
-        private @Nullable String refusalOfNew(Tree outlook) {
+        private @Nullable String rejectionOfNew(Tree outlook) {
             if (outlook.find(path) != null) {
                 return path + " exists and was not created for " + owner;
             }
@@ -161,7 +162,7 @@ public sealed interface ClaimChange {
     /// Makes the ACLs of some znodes below a tenant's znode match its identities.
     ///
     /// @param paths from `TenantZnodes.outdatedAcls`
-    record CorrectAcls(String path, String owner, List<String> paths) implements ClaimChange {
+    record CorrectAcls(String path, String owner, List<String> paths) implements TenantChange {
         @Override
         public Decision decide(Tree outlook) {
             return change(
@@ -182,7 +183,7 @@ public sealed interface ClaimChange {
     }
 
     /// Removes former identities from a tenant's record, once no ACL names them any more.
-    record ForgetRetired(String path, String owner, List<Id> retired) implements ClaimChange {
+    record ForgetRetired(String path, String owner, List<Id> retired) implements TenantChange {
         @Override
         public Decision decide(Tree outlook) {
             return change(path, owner, outlook, tenant -> putRecord(without(tenant), outlook));
@@ -194,8 +195,8 @@ public sealed interface ClaimChange {
         }
     }
 
-    /// Denies everyone but the superuser the use of a tenant's znodes, until the next [Claim].
-    record Revoke(String path, String owner) implements ClaimChange {
+    /// Denies everyone but the superuser the use of a tenant's znodes, until the next [Register].
+    record Revoke(String path, String owner) implements TenantChange {
         @Override
         public Decision decide(Tree outlook) {
             return change(
@@ -208,7 +209,7 @@ public sealed interface ClaimChange {
     }
 
     /// Replaces the limits of a tenant.
-    record SetLimits(String path, String owner, TenantLimits limits) implements ClaimChange {
+    record SetLimits(String path, String owner, TenantLimits limits) implements TenantChange {
         @Override
         public Decision decide(Tree outlook) {
             return change(
@@ -217,7 +218,7 @@ public sealed interface ClaimChange {
     }
 
     /// Changes nothing. The reply carries the leader's committed tree.
-    record Inspect() implements ClaimChange {
+    record Inspect() implements TenantChange {
         @Override
         public Decision decide(Tree outlook) {
             return new Decision.Nothing();
@@ -225,7 +226,7 @@ public sealed interface ClaimChange {
     }
 
     /// Removes all access to the znodes of a tenant that is about to be deleted.
-    record EndAccess(String path, String owner) implements ClaimChange {
+    record EndAccess(String path, String owner) implements TenantChange {
         @Override
         public Decision decide(Tree outlook) {
             return change(
@@ -240,7 +241,7 @@ public sealed interface ClaimChange {
     /// has other children is kept.
     ///
     /// @param paths from [#subtree], children before their parent
-    record Delete(String path, String owner, List<String> paths) implements ClaimChange {
+    record Delete(String path, String owner, List<String> paths) implements TenantChange {
         /// Returns the paths of a znode and of everything below it, read lazily.
         public static Iterator<String> subtree(Tree tree, String path) {
             return Subtree.paths(tree, path).iterator();
@@ -295,7 +296,7 @@ public sealed interface ClaimChange {
         }
         Tenant tenant = outlook.tenants().at(path);
         return tenant == null || !tenant.owner().equals(owner)
-                ? new Decision.Refuse(path + " does not belong to " + owner)
+                ? new Decision.Reject(path + " does not belong to " + owner)
                 : decision(txns.apply(tenant));
     }
 

@@ -1,8 +1,8 @@
 package dev.ensemble.server.store;
 
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
-import dev.ensemble.server.store.state.StateEngine;
+import dev.ensemble.server.store.state.CheckpointEngine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,28 +14,28 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/// A [StateEngine] that stores everything in one file and replaces it as a whole, for tests on a
-/// [CrashingDisk].
-public final class FileStateEngine implements StateEngine {
+/// A [CheckpointEngine] that stores everything in one file and replaces it as a whole, for tests on
+/// a [CrashingDisk].
+public final class FileCheckpointEngine implements CheckpointEngine {
     private static final String FILE = "all";
 
     private final Disk disk;
-    private final String folder;
+    private final String directory;
     private final TreeMap<byte[], byte[]> values = new TreeMap<>(Arrays::compareUnsigned);
     private boolean closed;
 
-    private FileStateEngine(Disk disk, String folder) {
+    private FileCheckpointEngine(Disk disk, String directory) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
     }
 
-    public static FileStateEngine open(Disk disk, String folder) throws IOException {
-        var engine = new FileStateEngine(disk, folder);
-        disk.makeFolder(folder);
-        if (disk.exists(folder + "/" + FILE)) {
-            var content = ByteBuffer.wrap(disk.read(folder + "/" + FILE));
+    public static FileCheckpointEngine open(Disk disk, String directory) throws IOException {
+        var engine = new FileCheckpointEngine(disk, directory);
+        disk.makeDirectory(directory);
+        if (disk.exists(directory + "/" + FILE)) {
+            var content = ByteBuffer.wrap(disk.read(directory + "/" + FILE));
             if (content.limit() < 4 || content.getInt() != checksum(content.array())) {
-                throw new DamagedException("the state in " + folder + " is corrupt");
+                throw new CorruptDataException("the state in " + directory + " is corrupt");
             }
             while (content.hasRemaining()) {
                 byte[] key = new byte[content.getInt()];
@@ -72,12 +72,12 @@ public final class FileStateEngine implements StateEngine {
         values.forEach((key, value) ->
                 content.putInt(key.length).put(key).putInt(value.length).put(value));
         content.putInt(0, checksum(content.array()));
-        try (Disk.File file = disk.create(folder + "/" + FILE + ".tmp")) {
+        try (Disk.File file = disk.create(directory + "/" + FILE + ".tmp")) {
             file.write(0, content.flip());
             file.force();
         }
-        disk.rename(folder + "/" + FILE + ".tmp", folder + "/" + FILE);
-        disk.syncFolder(folder);
+        disk.rename(directory + "/" + FILE + ".tmp", directory + "/" + FILE);
+        disk.syncDirectory(directory);
     }
 
     /// Covers the file after its first four bytes, which hold the result.
@@ -103,7 +103,7 @@ public final class FileStateEngine implements StateEngine {
 
     private void checkOpen() throws IOException {
         if (closed) {
-            throw new IOException("the engine of " + folder + " is closed");
+            throw new IOException("the engine of " + directory + " is closed");
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.ensemble.server.tool.data;
 
-import dev.ensemble.server.backup.BucketFolder;
+import dev.ensemble.server.backup.BucketDirectory;
 import dev.ensemble.server.backup.s3.Bucket;
-import dev.ensemble.server.zookeeper.files.DataFolder;
+import dev.ensemble.server.zookeeper.files.DataDirectory;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
 import java.io.File;
@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /// The argument `DIR` of the commands that read the data of ZooKeeper servers: a directory on this
 /// host, or `s3://BUCKET/PREFIX`. Keeps the buckets open until it is closed.
-final class ZooKeeperFolders implements AutoCloseable {
+final class ZooKeeperDirectories implements AutoCloseable {
     private static final String S3 = "s3://";
     private static final Pattern ADDRESS =
             Pattern.compile(
@@ -25,28 +25,29 @@ final class ZooKeeperFolders implements AutoCloseable {
     private final BucketOptions access;
     private final Map<String, Bucket> buckets = new HashMap<>();
 
-    ZooKeeperFolders(BucketOptions access) {
+    ZooKeeperDirectories(BucketOptions access) {
         this.access = access;
     }
 
-    /// @param folders the `dataDir`, or `dataDir:dataLogDir`
+    /// @param directories the `dataDir`, or `dataDir:dataLogDir`
     /// @throws IllegalArgumentException if an address or an option for the bucket is invalid
-    ZooKeeperDataDir open(String folders) throws IOException {
-        if (folders.startsWith(S3)) {
-            int log = folders.indexOf(File.pathSeparator + S3);
-            DataFolder data = inBucket(log < 0 ? folders : folders.substring(0, log));
+    ZooKeeperDataDir open(String directories) throws IOException {
+        if (directories.startsWith(S3)) {
+            int log = directories.indexOf(File.pathSeparator + S3);
+            DataDirectory data = inBucket(log < 0 ? directories : directories.substring(0, log));
             return ZooKeeperDataDir.open(
-                    data, log < 0 ? data : inBucket(folders.substring(log + 1)));
+                    data, log < 0 ? data : inBucket(directories.substring(log + 1)));
         }
-        int colon = folders.indexOf(File.pathSeparatorChar);
-        if (colon < 0 || Files.exists(Path.of(folders))) {
-            return ZooKeeperDataDir.open(Path.of(folders), Path.of(folders));
+        int colon = directories.indexOf(File.pathSeparatorChar);
+        if (colon < 0 || Files.exists(Path.of(directories))) {
+            return ZooKeeperDataDir.open(Path.of(directories), Path.of(directories));
         }
         return ZooKeeperDataDir.open(
-                Path.of(folders.substring(0, colon)), Path.of(folders.substring(colon + 1)));
+                Path.of(directories.substring(0, colon)),
+                Path.of(directories.substring(colon + 1)));
     }
 
-    private DataFolder inBucket(String address) throws IOException {
+    private DataDirectory inBucket(String address) throws IOException {
         Matcher named = ADDRESS.matcher(address);
         if (!named.matches()) {
             throw new IllegalArgumentException(
@@ -57,7 +58,7 @@ final class ZooKeeperFolders implements AutoCloseable {
             bucket = access.open(named.group(1), address);
             buckets.put(named.group(1), bucket);
         }
-        return new BucketFolder(bucket, named.group(2) == null ? "" : named.group(2) + "/");
+        return new BucketDirectory(bucket, named.group(2) == null ? "" : named.group(2) + "/");
     }
 
     @Override

@@ -45,12 +45,12 @@ import java.util.function.BooleanSupplier;
 
 /// When checkpoints are written, on a real disk.
 @Timeout(600)
-final class StateFlusherTest {
+final class CheckpointerTest {
     private static final StoreOptions SMALL =
             new StoreOptions(
                     4 << 20, 64 << 10, 256 << 10, 1024, new StoreOptions.LogRetention(0, 0, 0), 0);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
@@ -66,10 +66,10 @@ final class StateFlusherTest {
 
     /// Runs turns, a second apart by a simulated clock, until a condition holds.
     private static void turnUntil(
-            StateFlusher stateFlusher, Tree tree, long[] nowNanos, BooleanSupplier holds) {
+            Checkpointer checkpointer, Tree tree, long[] nowNanos, BooleanSupplier holds) {
         while (!holds.getAsBoolean()) {
             nowNanos[0] += TimeUnit.SECONDS.toNanos(1);
-            stateFlusher.endTurn(tree, tree.zxid(), nowNanos[0]);
+            checkpointer.endTurn(tree, tree.zxid(), nowNanos[0]);
             Pause.millis(1);
         }
     }
@@ -99,22 +99,22 @@ final class StateFlusherTest {
     void membersThatStartedTogetherStoreTheirStatesAtDifferentTimes() throws Exception {
         Set<Long> seconds = new HashSet<>();
         for (int member = 1; member <= 5; member++) {
-            Path data = folder.resolve("member" + member);
+            Path data = directory.resolve("member" + member);
             try (Store store = Store.open(data, member, HashKey.KNOWN, SMALL)) {
                 Tree tree = write(store, 1);
                 long[] nowNanos = {0};
                 var random = new SplittableRandom(member);
-                var stateFlusher = new StateFlusher(store, 1 << 20, 60, random, 0, failures::add);
-                while (!stateFlusher.isStoring()) {
+                var checkpointer = new Checkpointer(store, 1 << 20, 60, random, 0, failures::add);
+                while (!checkpointer.isStoring()) {
                     nowNanos[0] += TimeUnit.SECONDS.toNanos(1);
-                    stateFlusher.endTurn(tree, tree.zxid(), nowNanos[0]);
+                    checkpointer.endTurn(tree, tree.zxid(), nowNanos[0]);
                 }
                 seconds.add(TimeUnit.NANOSECONDS.toSeconds(nowNanos[0]));
                 turnUntil(
-                        stateFlusher,
+                        checkpointer,
                         tree,
                         nowNanos,
-                        () -> !stateFlusher.isStoring() || !failures.isEmpty());
+                        () -> !checkpointer.isStoring() || !failures.isEmpty());
             }
         }
         assertEquals(List.of(), failures);
@@ -125,16 +125,16 @@ final class StateFlusherTest {
     /// On a busy machine a thread with a low priority may need a minute for a second's work.
     @Test
     void aNewMembershipAndALowDiskAreAwaited() throws Exception {
-        try (Store store = Store.open(folder, 1, HashKey.KNOWN, SMALL)) {
+        try (Store store = Store.open(directory, 1, HashKey.KNOWN, SMALL)) {
             Tree tree = write(store, 1);
-            var stateFlusher =
-                    new StateFlusher(store, 1 << 20, 60, new SplittableRandom(1), 0, failures::add);
-            assertFalse(stateFlusher.isAwaited(tree));
+            var checkpointer =
+                    new Checkpointer(store, 1 << 20, 60, new SplittableRandom(1), 0, failures::add);
+            assertFalse(checkpointer.isAwaited(tree));
             var change = new Txn.Configure(tree.ensemble().withId("other"));
             var header = new TxnHeader(0, 1, 1, 1, 1000);
-            assertTrue(stateFlusher.isAwaited(tree.apply(tree.zxid() + 1, header, change).tree()));
-            stateFlusher.diskIsLow(true);
-            assertTrue(stateFlusher.isAwaited(tree));
+            assertTrue(checkpointer.isAwaited(tree.apply(tree.zxid() + 1, header, change).tree()));
+            checkpointer.diskIsLow(true);
+            assertTrue(checkpointer.isAwaited(tree));
         }
     }
 
@@ -144,26 +144,26 @@ final class StateFlusherTest {
         var isFailing = new AtomicBoolean();
         try (Store store =
                 Store.open(
-                        folder,
-                        folder,
+                        directory,
+                        directory,
                         1,
                         HashKey.KNOWN,
                         SMALL,
                         null,
                         null,
-                        disk -> withFailingMakeFolder(disk, isFailing))) {
+                        disk -> withFailingMakeDirectory(disk, isFailing))) {
             Tree tree = write(store, 50);
             long[] nowNanos = {0};
-            var stateFlusher =
-                    new StateFlusher(store, 1 << 20, 60, new SplittableRandom(1), 0, failures::add);
-            Scrub scrub = store.scrub(stateFlusher::storeNow, () -> {});
-            Files.move(folder.resolve("state.1"), folder.resolve("lost"));
+            var checkpointer =
+                    new Checkpointer(store, 1 << 20, 60, new SplittableRandom(1), 0, failures::add);
+            Scrub scrub = store.scrub(checkpointer::storeNow, () -> {});
+            Files.move(directory.resolve("state.1"), directory.resolve("lost"));
             isFailing.set(true);
             turnUntil(
-                    stateFlusher,
+                    checkpointer,
                     tree,
                     nowNanos,
-                    () -> stateFlusher.postponedReason() != null || !failures.isEmpty());
+                    () -> checkpointer.postponedReason() != null || !failures.isEmpty());
             assertEquals(List.of(), failures);
             scrub.run(_ -> {});
             assertTrue(scrub.hasUnrepaired());
@@ -172,16 +172,16 @@ final class StateFlusherTest {
             scrub.retryRepairs();
             assertFalse(scrub.hasUnrepaired());
             turnUntil(
-                    stateFlusher,
+                    checkpointer,
                     tree,
                     nowNanos,
-                    () -> stateFlusher.postponedReason() == null || !failures.isEmpty());
+                    () -> checkpointer.postponedReason() == null || !failures.isEmpty());
             assertEquals(List.of(), failures);
-            assertEquals(tree.zxid(), store.stateZxid());
+            assertEquals(tree.zxid(), store.checkpointZxid());
         }
     }
 
-    private static Disk withFailingMakeFolder(Disk disk, AtomicBoolean isFailing) {
+    private static Disk withFailingMakeDirectory(Disk disk, AtomicBoolean isFailing) {
         InvocationHandler handler =
                 (_, method, arguments) -> {
                     if (isFailing.get() && method.getName().equals("makeFolder")) {
@@ -200,33 +200,33 @@ final class StateFlusherTest {
 
     @Test
     void theStateIsStoredOnceAFullDiskHasSpace() throws Exception {
-        try (SmallVolume volume = SmallVolume.mount(folder.resolve("volume"), 24);
+        try (SmallVolume volume = SmallVolume.mount(directory.resolve("volume"), 24);
                 Store store =
-                        Store.open(volume.folder().resolve("data"), 1, HashKey.KNOWN, SMALL)) {
+                        Store.open(volume.directory().resolve("data"), 1, HashKey.KNOWN, SMALL)) {
             Tree tree = write(store, 50);
             long end = tree.zxid();
             long[] nowNanos = {0};
-            var stateFlusher =
-                    new StateFlusher(store, 1 << 20, 60, new SplittableRandom(1), 0, failures::add);
+            var checkpointer =
+                    new Checkpointer(store, 1 << 20, 60, new SplittableRandom(1), 0, failures::add);
             volume.fill();
             turnUntil(
-                    stateFlusher,
+                    checkpointer,
                     tree,
                     nowNanos,
-                    () -> stateFlusher.postponedReason() != null || !failures.isEmpty());
+                    () -> checkpointer.postponedReason() != null || !failures.isEmpty());
             assertEquals(List.of(), failures);
-            assertNotNull(stateFlusher.postponedReason());
-            assertTrue(stateFlusher.storedZxid() < end);
+            assertNotNull(checkpointer.postponedReason());
+            assertTrue(checkpointer.storedZxid() < end);
 
             volume.empty();
             turnUntil(
-                    stateFlusher,
+                    checkpointer,
                     tree,
                     nowNanos,
-                    () -> stateFlusher.storedZxid() == end || !failures.isEmpty());
+                    () -> checkpointer.storedZxid() == end || !failures.isEmpty());
             assertEquals(List.of(), failures);
-            turnUntil(stateFlusher, tree, nowNanos, () -> stateFlusher.postponedReason() == null);
-            assertNull(stateFlusher.postponedReason());
+            turnUntil(checkpointer, tree, nowNanos, () -> checkpointer.postponedReason() == null);
+            assertNull(checkpointer.postponedReason());
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 ///
 /// @param state number of the checkpoint directory
 /// @param log number of the log directory
-public record CurrentFolders(long state, long log) {
+public record CurrentDirectories(long state, long log) {
     public static final KeyValueFile FILE = new KeyValueFile("CURRENT");
 
     private static final String STATE = "state.";
@@ -27,9 +27,10 @@ public record CurrentFolders(long state, long log) {
         FILE.write(disk, values);
     }
 
-    public static CurrentFolders read(Disk disk) throws IOException {
+    public static CurrentDirectories read(Disk disk) throws IOException {
         Map<String, String> values = FILE.read(disk);
-        return new CurrentFolders(FILE.number(values, "state", 10), FILE.number(values, "log", 10));
+        return new CurrentDirectories(
+                FILE.number(values, "state", 10), FILE.number(values, "log", 10));
     }
 
     /// Returns the numbers of all checkpoint directories, ascending.
@@ -56,11 +57,11 @@ public record CurrentFolders(long state, long log) {
                 .toList();
     }
 
-    public String stateFolder() {
-        return stateFolder(state);
+    public String stateDirectory() {
+        return stateDirectory(state);
     }
 
-    static String stateFolder(long number) {
+    static String stateDirectory(long number) {
         return STATE + number;
     }
 
@@ -68,7 +69,7 @@ public record CurrentFolders(long state, long log) {
         return Long.parseLong(name.substring(STATE.length()));
     }
 
-    public String logFolder() {
+    public String logDirectory() {
         return LOG + log;
     }
 
@@ -86,7 +87,9 @@ public record CurrentFolders(long state, long log) {
     public List<String> others(Disk disk) throws IOException {
         return disk.list(Disk.ROOT).stream()
                 .filter(name ->
-                        isData(name) && !name.equals(stateFolder()) && !name.equals(logFolder()))
+                        isData(name)
+                                && !name.equals(stateDirectory())
+                                && !name.equals(logDirectory()))
                 .toList();
     }
 }

@@ -26,19 +26,19 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /// In a graceful shutdown a member first writes a complete checkpoint, however much log there is.
-final class StateStoredAtStopTest {
+final class CheckpointAtStopTest {
     /// Enough log that the checkpoint after disconnecting the clients is skipped.
     private static final int WRITES = 24;
 
     private static final int BYTES = 500_000;
 
     @Test
-    void theNextStartReplaysNothing(@TempDir Path folder) throws Exception {
-        Path file = folder.resolve("zoo.cfg");
+    void theNextStartReplaysNothing(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("zoo.cfg");
         Files.writeString(
                 file,
                 "dataDir="
-                        + folder
+                        + directory
                         + "\n"
                         + "clientPort=0\n"
                         + "clientPortAddress=127.0.0.1\n"
@@ -62,7 +62,7 @@ final class StateStoredAtStopTest {
                     300,
                     () -> "");
         }
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         try (Store store = Store.open(data, data, 1, HashKey.KNOWN, StoreOptions.DEFAULT, null)) {
             RecoveredData recovered = store.recovered();
             assertEquals(List.of(), recovered.log());

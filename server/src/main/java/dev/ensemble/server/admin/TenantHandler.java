@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
-import dev.ensemble.server.admin.ClaimRequests.Target;
+import dev.ensemble.server.admin.TenantRequests.Target;
 import dev.ensemble.server.admin.api.AdminJson.Done;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
@@ -13,7 +13,7 @@ import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.tenant.Tenant;
 import dev.ensemble.server.tree.tenant.TenantLimits;
 
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 /// A change that affects many znodes is split into sequential transactions of limited size. Work
 /// that remains after [#MAX_NANOS] continues when the operator retries the request. Each request
 /// has its own thread, because finding those znodes can take a long time.
-final class ClaimHandler {
+final class TenantHandler {
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// Limits for one transaction: number of znodes, and size of their paths and ACLs.
@@ -44,34 +44,34 @@ final class ClaimHandler {
 
     private final ChangeHandler.ChangeSubmitter submitter;
 
-    ClaimHandler(ChangeHandler.ChangeSubmitter submitter) {
+    TenantHandler(ChangeHandler.ChangeSubmitter submitter) {
         this.submitter = submitter;
     }
 
     CompletionStage<HttpServer.Response> list() {
-        return onOwnThread(() -> submit(new ClaimChange.Inspect(), ClaimHandler::tenants));
+        return onOwnThread(() -> submit(new TenantChange.Inspect(), TenantHandler::tenants));
     }
 
     CompletionStage<HttpServer.Response> put(Map<String, Object> body) {
-        ClaimChange.Claim claim = ClaimRequests.claim(body);
-        var target = new Target(claim.path(), claim.owner());
-        return onOwnThread(() -> submit(claim, tree -> correctAcls(target, tree)));
+        TenantChange.Register request = TenantRequests.registration(body);
+        var target = new Target(request.path(), request.owner());
+        return onOwnThread(() -> submit(request, tree -> correctAcls(target, tree)));
     }
 
     CompletionStage<HttpServer.Response> limit(Map<String, Object> body) {
-        ClaimChange.SetLimits limits = ClaimRequests.limits(body);
+        TenantChange.SetLimits limits = TenantRequests.limits(body);
         return onOwnThread(() -> submit(limits, _ -> done(true)));
     }
 
     CompletionStage<HttpServer.Response> revoke(Map<String, Object> body) {
-        Target target = ClaimRequests.target(body);
-        var revoke = new ClaimChange.Revoke(target.path(), target.owner());
+        Target target = TenantRequests.target(body);
+        var revoke = new TenantChange.Revoke(target.path(), target.owner());
         return onOwnThread(() -> submit(revoke, tree -> correctAcls(target, tree)));
     }
 
     CompletionStage<HttpServer.Response> delete(Map<String, Object> body) {
-        Target target = ClaimRequests.target(body);
-        var end = new ClaimChange.EndAccess(target.path(), target.owner());
+        Target target = TenantRequests.target(body);
+        var end = new TenantChange.EndAccess(target.path(), target.owner());
         return onOwnThread(() -> submit(end, tree -> deleteSubtree(target, tree)));
     }
 
@@ -108,19 +108,19 @@ final class ClaimHandler {
     private HttpServer.Response correctAcls(Target target, Tree tree) {
         Tenant tenant = tree.tenants().at(target.path());
         List<Id> retired = tenant == null ? List.of() : tenant.retired();
-        var forget = new ClaimChange.ForgetRetired(target.path(), target.owner(), retired);
+        var forget = new TenantChange.ForgetRetired(target.path(), target.owner(), retired);
         return inSteps(
                 tree,
                 TenantZnodes.outdatedAcls(tree, target.path()),
-                paths -> new ClaimChange.CorrectAcls(target.path(), target.owner(), paths),
+                paths -> new TenantChange.CorrectAcls(target.path(), target.owner(), paths),
                 _ -> retired.isEmpty() ? done(true) : submit(forget, _ -> done(true)));
     }
 
     private HttpServer.Response deleteSubtree(Target target, Tree tree) {
         return inSteps(
                 tree,
-                ClaimChange.Delete.subtree(tree, target.path()),
-                paths -> new ClaimChange.Delete(target.path(), target.owner(), paths),
+                TenantChange.Delete.subtree(tree, target.path()),
+                paths -> new TenantChange.Delete(target.path(), target.owner(), paths),
                 after -> done(after.stat(target.path()) == null));
     }
 
@@ -130,7 +130,7 @@ final class ClaimHandler {
     private HttpServer.Response inSteps(
             Tree tree,
             Iterator<String> paths,
-            Function<List<String>, ClaimChange> step,
+            Function<List<String>, TenantChange> step,
             Function<Tree, HttpServer.Response> finish) {
         long began = System.nanoTime();
         Tree latest = tree;
@@ -139,7 +139,7 @@ final class ClaimHandler {
                 return done(false);
             }
             AdminAnswer answer = submit(step.apply(next(paths, tree)));
-            if (!(answer instanceof AdminAnswer.ClaimChanged(Tree after))) {
+            if (!(answer instanceof AdminAnswer.TenantChanged(Tree after))) {
                 return ChangeHandler.response(answer);
             }
             latest = after;
@@ -160,16 +160,16 @@ final class ClaimHandler {
 
     /// Submits a change and, if it is committed, continues with the tree after it.
     private HttpServer.Response submit(
-            ClaimChange change, Function<Tree, HttpServer.Response> then) {
+            TenantChange change, Function<Tree, HttpServer.Response> then) {
         AdminAnswer answer = submit(change);
-        return answer instanceof AdminAnswer.ClaimChanged(Tree tree)
+        return answer instanceof AdminAnswer.TenantChanged(Tree tree)
                 ? then.apply(tree)
                 : ChangeHandler.response(answer);
     }
 
-    private AdminAnswer submit(ClaimChange change) {
+    private AdminAnswer submit(TenantChange change) {
         return ChangeHandler.submit(
-                        submitter, requestId -> new Input.ChangeClaim(requestId, change))
+                        submitter, requestId -> new Input.ChangeTenant(requestId, change))
                 .join();
     }
 

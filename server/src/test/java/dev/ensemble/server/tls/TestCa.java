@@ -35,7 +35,7 @@ import javax.security.auth.x500.X500Principal;
 
 /// A certificate authority for tests. Issues and revokes certificates in memory, and writes them as
 /// `PEM`, `JKS` and `PKCS12`. Encodes only as much DER as that needs.
-public final class TestAuthority {
+public final class TestCa {
     private static final AtomicLong SERIALS = new AtomicLong(1000);
     private static final byte[] ECDSA_SHA256 = hex("300a06082a8648ce3d040302");
 
@@ -78,11 +78,12 @@ public final class TestAuthority {
         }
 
         /// Returns the file `name.crt`; its key is in `name.key`.
-        public Path pair(Path folder, String name) throws IOException, GeneralSecurityException {
+        public Path pair(Path directory, String name) throws IOException, GeneralSecurityException {
             Files.writeString(
-                    folder.resolve(name + ".key"), block("PRIVATE KEY", key.getEncoded()));
+                    directory.resolve(name + ".key"), block("PRIVATE KEY", key.getEncoded()));
             return Files.writeString(
-                    folder.resolve(name + ".crt"), block("CERTIFICATE", certificate.getEncoded()));
+                    directory.resolve(name + ".crt"),
+                    block("CERTIFICATE", certificate.getEncoded()));
         }
 
         public Path store(Path file, String type, String password)
@@ -95,7 +96,7 @@ public final class TestAuthority {
         }
     }
 
-    public TestAuthority(String commonName) throws GeneralSecurityException, IOException {
+    public TestCa(String commonName) throws GeneralSecurityException, IOException {
         name = new X500Principal("CN=" + commonName);
         certificate = issue(name, keys, extension("551d13", true, hex("30030101ff")), new byte[0]);
     }

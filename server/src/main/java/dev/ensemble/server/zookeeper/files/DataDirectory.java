@@ -7,9 +7,9 @@ import java.util.List;
 
 /// A directory of a ZooKeeper server, on a disk or in a bucket. Read-only. Its string form is its
 /// location, for messages.
-public interface DataFolder {
+public interface DataDirectory {
     /// Returns the subdirectory with this name; null if there is none.
-    @Nullable DataFolder folder(String name) throws IOException;
+    @Nullable DataDirectory directory(String name) throws IOException;
 
     /// Returns the files in this directory whose names have this prefix, in any order.
     List<DataFile> files(String beginning) throws IOException;
@@ -21,5 +21,5 @@ public interface DataFolder {
     List<String> names(int most) throws IOException;
 
     /// Returns the parent directory; null at the top.
-    @Nullable DataFolder parent();
+    @Nullable DataDirectory parent();
 }

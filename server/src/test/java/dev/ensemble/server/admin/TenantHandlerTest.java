@@ -46,10 +46,10 @@ import java.util.OptionalInt;
 /// ZooKeeper's own client sees them.
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
-final class ClaimHandlerTest {
+final class TenantHandlerTest {
     private static final byte[] DATA = "data".getBytes(StandardCharsets.UTF_8);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<ZooKeeper> clients = new ArrayList<>();
@@ -57,16 +57,16 @@ final class ClaimHandlerTest {
     private String token = "";
 
     @SuppressWarnings("NullAway.Init") // Set before each test.
-    ClaimHandlerTest() {}
+    TenantHandlerTest() {}
 
     @BeforeEach
     void start() throws Exception {
-        Path file = folder.resolve("zoo.cfg");
-        Path secret = folder.resolve("token");
+        Path file = directory.resolve("zoo.cfg");
+        Path secret = directory.resolve("token");
         Files.writeString(
                 file,
                 "dataDir="
-                        + folder.resolve("d")
+                        + directory.resolve("d")
                         + "\nclientPort=0\nclientPortAddress=127.0.0.1\ntickTime=500\n"
                         + "admin.serverAddress=127.0.0.1\nadmin.serverPort=0\nadmin.tokenFile="
                         + secret
@@ -106,7 +106,7 @@ final class ClaimHandlerTest {
         return DigestScheme.identityOf("SHA1", credentials.getBytes(StandardCharsets.UTF_8));
     }
 
-    private void claim(String name, String credentials, String more) throws Exception {
+    private void registration(String name, String credentials, String more) throws Exception {
         HttpResponse<String> response =
                 post(
                         "/v1/znodes",
@@ -122,8 +122,8 @@ final class ClaimHandlerTest {
 
     @Test
     void twoApplicationsDoNotSeeEachOther() throws Exception {
-        claim("search/solr", "solr:1", ",\"znodes\":3");
-        claim("shop/solr", "shop:1", "");
+        registration("search/solr", "solr:1", ",\"znodes\":3");
+        registration("shop/solr", "shop:1", "");
         ZooKeeper search = client("/search/solr", "solr:1");
         ZooKeeper shop = client("/shop/solr", "shop:1");
         search.create("/configs", DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -152,19 +152,19 @@ final class ClaimHandlerTest {
 
     @Test
     void aNewPasswordReachesAllZnodesAndTheOldOneEndsLater() throws Exception {
-        claim("solr", "solr:1", "");
+        registration("solr", "solr:1", "");
         ZooKeeper old = client("/solr", "solr:1");
         for (int i = 0; i < 450; i++) {
             old.create("/" + i, DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
-        claim("solr", "solr:2", ",\"keepOthers\":true");
+        registration("solr", "solr:2", ",\"keepOthers\":true");
         ZooKeeper latest = client("/solr", "solr:2");
         assertArrayEquals(DATA, latest.getData("/449", false, null));
         assertArrayEquals(DATA, old.getData("/0", false, null));
         latest.create("/by-new", DATA, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
         assertNotNull(old.exists("/by-new", false));
 
-        claim("solr", "solr:2", "");
+        registration("solr", "solr:2", "");
         assertArrayEquals(DATA, latest.getData("/0", false, null));
         assertThrows(
                 KeeperException.NoAuthException.class, () -> old.getData("/by-new", false, null));
@@ -181,7 +181,7 @@ final class ClaimHandlerTest {
 
     @Test
     void revocationOverridesWhatTheTenantGrantedToItself() throws Exception {
-        claim("solr", "solr:1", ",\"bytes\":100,\"watches\":7");
+        registration("solr", "solr:1", ",\"bytes\":100,\"watches\":7");
         ZooKeeper solr = client("/solr", "solr:1");
         solr.addAuthInfo("digest", "spare:1".getBytes(StandardCharsets.UTF_8));
         solr.create("/a", DATA, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
@@ -202,7 +202,7 @@ final class ClaimHandlerTest {
                         """),
                 JSON.std.mapFrom(post("/v1/znodes:list", "").body()));
 
-        claim("solr", "solr:2", ",\"keepOthers\":true");
+        registration("solr", "solr:2", ",\"keepOthers\":true");
         assertArrayEquals(DATA, client("/solr", "solr:2").getData("/a", false, null));
 
         assertDone(
@@ -216,7 +216,7 @@ final class ClaimHandlerTest {
 
     @Test
     void aPasswordIsReplacedByCertificateAndSaslNames() throws Exception {
-        claim("solr", "solr:1", "");
+        registration("solr", "solr:1", "");
         ZooKeeper old = client("/solr", "solr:1");
         old.create("/a", DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         assertDone(
@@ -245,7 +245,7 @@ final class ClaimHandlerTest {
 
     @Test
     void aLocalCallerGetsNoSnapshotOfTenants() throws Exception {
-        claim("solr", "solr:1", "");
+        registration("solr", "solr:1", "");
         URI uri = URI.create("http://127.0.0.1:" + node.ports().admin() + "/commands/snapshot");
         HttpResponse<String> response =
                 http.send(
@@ -277,9 +277,9 @@ final class ClaimHandlerTest {
                     {"\"/a\"", "\"/a/zookeeper_stats\"", "reserved"},
                     {"}", ",\"quota\":1}", "quota is unknown"},
                 }) {
-            HttpResponse<String> refused = post("/v1/znodes", valid.replace(change[0], change[1]));
-            assertEquals(400, refused.statusCode(), refused.body());
-            String reason = "" + JSON.std.mapFrom(refused.body()).get("reason");
+            HttpResponse<String> rejected = post("/v1/znodes", valid.replace(change[0], change[1]));
+            assertEquals(400, rejected.statusCode(), rejected.body());
+            String reason = "" + JSON.std.mapFrom(rejected.body()).get("reason");
             assertTrue(reason.contains(change[2]), reason);
         }
         token = "0";

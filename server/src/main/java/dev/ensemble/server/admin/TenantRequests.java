@@ -3,7 +3,7 @@ package dev.ensemble.server.admin;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.QuotaZnodes;
-import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.tenant.Tenant;
 import dev.ensemble.server.tree.tenant.TenantLimits;
 
@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Map;
 
 /// Parses the bodies of tenant requests. An invalid body causes [IllegalArgumentException].
-final class ClaimRequests {
+final class TenantRequests {
     private static final int MAX_TEXT = 500;
 
     /// Maximum number of names in each of the schemes `x509` and `sasl`.
     private static final int MAX_NAMES = 4;
 
-    private ClaimRequests() {}
+    private TenantRequests() {}
 
     /// Identifies one tenant.
     record Target(String path, String owner) {}
@@ -30,18 +30,18 @@ final class ClaimRequests {
         return new Target(path(body), text(body, "owner"));
     }
 
-    static ClaimChange.SetLimits limits(Map<String, Object> body) {
-        return new ClaimChange.SetLimits(
+    static TenantChange.SetLimits limits(Map<String, Object> body) {
+        return new TenantChange.SetLimits(
                 path(body), text(body, "owner"), TenantLimits.of(name -> limit(body, name)));
     }
 
-    static ClaimChange.Claim claim(Map<String, Object> body) {
+    static TenantChange.Register registration(Map<String, Object> body) {
         String path = path(body);
         if (Arrays.stream(path.split("/", -1)).anyMatch(QuotaZnodes::isQuotaName)) {
             throw new IllegalArgumentException(
                     "invalid path=" + path + ": the names of quota znodes are reserved");
         }
-        return new ClaimChange.Claim(
+        return new TenantChange.Register(
                 path,
                 text(body, "owner"),
                 identities(body),
@@ -66,7 +66,7 @@ final class ClaimRequests {
         }
         if (value instanceof List<?> list
                 && list.size() <= MAX_NAMES
-                && list.stream().allMatch(ClaimRequests::isText)) {
+                && list.stream().allMatch(TenantRequests::isText)) {
             return ids(scheme, list);
         }
         throw new IllegalArgumentException(
@@ -111,16 +111,16 @@ final class ClaimRequests {
     private static List<String> digests(@Nullable Object value) {
         if (value instanceof List<?> list
                 && !list.isEmpty()
-                && list.size() <= ClaimChange.MAX_DIGESTS
-                && list.stream().allMatch(ClaimRequests::isDigest)) {
+                && list.size() <= TenantChange.MAX_DIGESTS
+                && list.stream().allMatch(TenantRequests::isDigest)) {
             List<String> digests = list.stream().map(String::valueOf).toList();
-            if (digests.stream().map(ClaimRequests::user).distinct().count() == 1) {
+            if (digests.stream().map(TenantRequests::user).distinct().count() == 1) {
                 return digests;
             }
         }
         throw new IllegalArgumentException(
                 "digests is not valid: it must be a list of 1 to "
-                        + ClaimChange.MAX_DIGESTS
+                        + TenantChange.MAX_DIGESTS
                         + " texts USER:HASH with the same user");
     }
 

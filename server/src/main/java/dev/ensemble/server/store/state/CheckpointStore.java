@@ -4,7 +4,7 @@ import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.codec.StateCodec;
 import dev.ensemble.server.codec.StoredZnodeReader;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.disk.RepairPostponedException;
@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 /// since these operations are rare and long. [#storedTree] and [#storedZxid] need no lock.
 ///
 /// A corrupt directory is replaced by a new one with the stored tree, see [#repair].
-public final class StateStore implements Closeable {
+public final class CheckpointStore implements Closeable {
     /// Space that a znode takes in a table besides its path and data, before compression.
     private static final int ZNODE_BYTES = 100;
 
@@ -45,7 +45,7 @@ public final class StateStore implements Closeable {
     private static final int MAX_SORTED_CHILDREN =
             Integer.highestOneBit(Math.clamp(Runtime.getRuntime().maxMemory() / 512, 1, 1 << 30));
 
-    public record Corruption(String folder, String problem) {}
+    public record Corruption(String directory, String problem) {}
 
     /// What a repair needs from the rest of the data directory.
     public interface Repairs {
@@ -67,14 +67,14 @@ public final class StateStore implements Closeable {
     }
 
     private final Disk disk;
-    private final StateEngine.Opener opener;
+    private final CheckpointEngine.Opener opener;
     private final HashKey key;
 
-    private String folder;
+    private String directory;
 
     /// Null if the disk was too full to open it. The stored tree is in memory then, and the next
     /// flush tries again.
-    private @Nullable StateEngine engine;
+    private @Nullable CheckpointEngine engine;
 
     /// Null between the installation of a snapshot without a tree and [#loadInstalled].
     private volatile @Nullable Tree stored;
@@ -110,17 +110,17 @@ public final class StateStore implements Closeable {
 
     private final List<Corruption> repairedByFlushes = new ArrayList<>();
 
-    private StateStore(
+    private CheckpointStore(
             Disk disk,
-            StateEngine.Opener opener,
+            CheckpointEngine.Opener opener,
             HashKey key,
-            String folder,
-            @Nullable StateEngine engine,
+            String directory,
+            @Nullable CheckpointEngine engine,
             Tree stored) {
         this.disk = disk;
         this.opener = opener;
         this.key = key;
-        this.folder = folder;
+        this.directory = directory;
         this.engine = engine;
         setStored(stored);
     }
@@ -131,51 +131,57 @@ public final class StateStore implements Closeable {
     }
 
     /// Creates an empty checkpoint directory. Durable when this returns.
-    public static void create(Disk disk, StateEngine.Opener opener, String folder)
+    public static void create(Disk disk, CheckpointEngine.Opener opener, String directory)
             throws IOException {
-        disk.delete(folder);
-        disk.makeFolder(folder);
-        opener.open(folder).close();
-        disk.syncFolder(folder);
-        disk.syncFolder(Disk.ROOT);
+        disk.delete(directory);
+        disk.makeDirectory(directory);
+        opener.open(directory).close();
+        disk.syncDirectory(directory);
+        disk.syncDirectory(Disk.ROOT);
     }
 
     /// Opens a checkpoint directory and loads its tree.
     ///
-    /// @throws DamagedException if the directory is missing or corrupt
-    public static StateStore open(Disk disk, StateEngine.Opener opener, String folder, HashKey key)
+    /// @throws CorruptDataException if the directory is missing or corrupt
+    public static CheckpointStore open(
+            Disk disk, CheckpointEngine.Opener opener, String directory, HashKey key)
             throws IOException {
-        return open(disk, opener, folder, key, null);
+        return open(disk, opener, directory, key, null);
     }
 
     /// Opens a checkpoint directory.
     ///
     /// @param known the tree that this process has stored there last; null to load it
-    public static StateStore open(
-            Disk disk, StateEngine.Opener opener, String folder, HashKey key, @Nullable Tree known)
+    public static CheckpointStore open(
+            Disk disk,
+            CheckpointEngine.Opener opener,
+            String directory,
+            HashKey key,
+            @Nullable Tree known)
             throws IOException {
-        requireExists(disk, folder);
+        requireExists(disk, directory);
         try {
-            return open(disk, opener, folder, key, known, opener.open(folder));
+            return open(disk, opener, directory, key, known, opener.open(directory));
         } catch (NoSpaceException _) {
-            return new StateStore(disk, opener, key, folder, null, read(disk, opener, folder, key));
+            return new CheckpointStore(
+                    disk, opener, key, directory, null, read(disk, opener, directory, key));
         }
     }
 
-    private static StateStore open(
+    private static CheckpointStore open(
             Disk disk,
-            StateEngine.Opener opener,
-            String folder,
+            CheckpointEngine.Opener opener,
+            String directory,
             HashKey key,
             @Nullable Tree known,
-            StateEngine engine)
+            CheckpointEngine engine)
             throws IOException {
         try {
             Tree stored =
                     known != null && known.zxid() == storedZxid(engine)
                             ? known
-                            : load(engine, folder, key);
-            return new StateStore(disk, opener, key, folder, engine, stored);
+                            : load(engine, directory, key);
+            return new CheckpointStore(disk, opener, key, directory, engine, stored);
         } catch (IOException | RuntimeException e) {
             engine.close();
             throw e;
@@ -184,28 +190,33 @@ public final class StateStore implements Closeable {
 
     /// Loads the tree of a checkpoint directory without opening it for writing.
     ///
-    /// @throws DamagedException if the directory is missing or corrupt
-    public static Tree read(Disk disk, StateEngine.Opener opener, String folder, HashKey key)
+    /// @throws CorruptDataException if the directory is missing or corrupt
+    public static Tree read(
+            Disk disk, CheckpointEngine.Opener opener, String directory, HashKey key)
             throws IOException {
-        requireExists(disk, folder);
-        try (StateEngine readOnly = opener.openReadOnly(folder)) {
-            return load(readOnly, folder, key);
+        requireExists(disk, directory);
+        try (CheckpointEngine readOnly = opener.openReadOnly(directory)) {
+            return load(readOnly, directory, key);
         }
     }
 
     /// Loads the tree for a command, which fails cleanly if its heap is too small. A member never
     /// rejects its own data because of its size.
     public static Tree read(
-            Disk disk, StateEngine.Opener opener, String folder, HashKey key, HeapCheck heap)
+            Disk disk,
+            CheckpointEngine.Opener opener,
+            String directory,
+            HashKey key,
+            HeapCheck heap)
             throws IOException {
-        requireExists(disk, folder);
+        requireExists(disk, directory);
         var size = new TreeSize();
         long maxBytes = heap.loadableBytes();
-        try (StateEngine readOnly = opener.openReadOnly(folder)) {
+        try (CheckpointEngine readOnly = opener.openReadOnly(directory)) {
             Tree tree =
                     load(
                             readOnly,
-                            folder,
+                            directory,
                             key,
                             change -> {
                                 size.add(change);
@@ -216,20 +227,24 @@ public final class StateStore implements Closeable {
         }
     }
 
-    private static void requireExists(Disk disk, String folder) throws IOException {
-        if (!disk.exists(folder)) {
-            throw new DamagedException(
-                    "the checkpoint is lost: the directory " + folder + " is missing");
+    private static void requireExists(Disk disk, String directory) throws IOException {
+        if (!disk.exists(directory)) {
+            throw new CorruptDataException(
+                    "the checkpoint is lost: the directory " + directory + " is missing");
         }
     }
 
-    private static Tree load(StateEngine engine, String folder, HashKey key) throws IOException {
-        return load(engine, folder, key, _ -> true);
+    private static Tree load(CheckpointEngine engine, String directory, HashKey key)
+            throws IOException {
+        return load(engine, directory, key, _ -> true);
     }
 
     /// Reads and decodes the checkpoint on this thread, and builds the tree on another one.
     private static Tree load(
-            StateEngine engine, String folder, HashKey hashKey, Predicate<StateChange> isLoaded)
+            CheckpointEngine engine,
+            String directory,
+            HashKey hashKey,
+            Predicate<StateChange> isLoaded)
             throws IOException {
         var reader = new StoredZnodeReader();
         try (var builder = new TreeBuilder(new SortedStateLoader(hashKey, MAX_SORTED_CHILDREN))) {
@@ -241,7 +256,7 @@ public final class StateStore implements Closeable {
                     // RocksDB has checked its checksums, so a later release probably wrote this
                     // value.
                     throw new StoreException(
-                            "the state in " + folder + " cannot be read: " + e.getMessage());
+                            "the state in " + directory + " cannot be read: " + e.getMessage());
                 }
                 if (isLoaded.test(change)) {
                     builder.accept(change);
@@ -283,7 +298,7 @@ public final class StateStore implements Closeable {
     /// @return the zxid of the checkpoint, read back from disk
     /// @throws NoSpaceException if the disk is full; the flush can be retried later
     /// @throws RepairPostponedException if the directory is corrupt and cannot be replaced yet; the
-    ///     flush can be retried later
+    ///   flush can be retried later
     public long flush(Tree newer) throws IOException {
         return flush(newer, _ -> null);
     }
@@ -305,10 +320,10 @@ public final class StateStore implements Closeable {
                 throw e;
             } catch (IOException e) {
                 // After a failed write or sync the process stops, as it does for the log.
-                if (repairs == null || !(e instanceof DamagedException || !isReadable())) {
+                if (repairs == null || !(e instanceof CorruptDataException || !isReadable())) {
                     throw e;
                 }
-                corruption = new Corruption(folder, String.valueOf(e.getMessage()));
+                corruption = new Corruption(directory, String.valueOf(e.getMessage()));
                 closeEngine();
                 repairs.foundByFlush();
             }
@@ -342,7 +357,7 @@ public final class StateStore implements Closeable {
 
     private long ingest(Tree newer, LongFunction<UndoFiles.@Nullable Recording> undo)
             throws IOException {
-        StateEngine open = engine == null ? reopen() : engine;
+        CheckpointEngine open = engine == null ? reopen() : engine;
         if (newer.zxid() > storedZxid) {
             try {
                 flushing = newer;
@@ -363,7 +378,7 @@ public final class StateStore implements Closeable {
     }
 
     private boolean isReadable() {
-        try (StateEngine copy = StateCheck.open(disk, opener, folder, storedZxid)) {
+        try (CheckpointEngine copy = CheckpointVerifier.open(disk, opener, directory, storedZxid)) {
             copy.forEach((_, _) -> {});
             return true;
         } catch (IOException _) {
@@ -393,7 +408,7 @@ public final class StateStore implements Closeable {
                 var _ = disk.list(Disk.ROOT);
                 synchronized (this) {
                     if (failed != null && failed.isCurrent()) {
-                        corruption = new Corruption(folder, String.valueOf(e.getMessage()));
+                        corruption = new Corruption(directory, String.valueOf(e.getMessage()));
                     }
                 }
                 failed = reading;
@@ -407,14 +422,14 @@ public final class StateStore implements Closeable {
 
     /// One read of the whole directory by a second engine.
     private final class Reading {
-        private @Nullable StateEngine keeping;
+        private @Nullable CheckpointEngine keeping;
         private String read = "";
 
         void run(LongConsumer pace) throws IOException {
-            try (StateEngine copy = open()) {
+            try (CheckpointEngine copy = open()) {
                 copy.forEach((key, value) -> pace.accept(key.length + value.length));
             } finally {
-                synchronized (StateStore.this) {
+                synchronized (CheckpointStore.this) {
                     if (keeping != null && isCurrent()) {
                         keeping.keepFiles(false);
                     }
@@ -423,22 +438,22 @@ public final class StateStore implements Closeable {
         }
 
         /// Holds the lock, so that the manifest has the stored zxid.
-        private StateEngine open() throws IOException {
-            synchronized (StateStore.this) {
+        private CheckpointEngine open() throws IOException {
+            synchronized (CheckpointStore.this) {
                 checkOpen();
-                read = folder;
+                read = directory;
                 keeping = engine;
                 if (keeping != null) {
                     keeping.keepFiles(true);
                 }
-                StateCheck.evict(disk, folder);
-                return StateCheck.open(disk, opener, folder, storedZxid);
+                CheckpointVerifier.evict(disk, directory);
+                return CheckpointVerifier.open(disk, opener, directory, storedZxid);
             }
         }
 
         @SuppressWarnings("ReferenceEquality")
         boolean isCurrent() {
-            return !closed && keeping == engine && read.equals(folder);
+            return !closed && keeping == engine && read.equals(directory);
         }
     }
 
@@ -477,7 +492,7 @@ public final class StateStore implements Closeable {
                         + (long) ZNODE_BYTES * tree.znodeCount()
                         + how.marginBytes());
         long number = nextNumber();
-        String next = CurrentFolders.stateFolder(number);
+        String next = CurrentDirectories.stateDirectory(number);
         try {
             writeVerified(tree, next, how.heapBytes());
             how.switchTo(number);
@@ -488,8 +503,8 @@ public final class StateStore implements Closeable {
             disk.delete(next);
             throw e;
         }
-        String old = folder;
-        folder = next;
+        String old = directory;
+        directory = next;
         forgetCorruption();
         unconfirmed = null;
         closeEngine(); // The next flush opens the new directory.
@@ -507,24 +522,24 @@ public final class StateStore implements Closeable {
     }
 
     private void writeVerified(Tree tree, String into, long heapBytes) throws IOException {
-        disk.makeFolder(into);
+        disk.makeDirectory(into);
         long checksum;
-        try (StateEngine fresh = opener.open(into)) {
-            checksum = WholeState.writeWithin(heapBytes, tree, fresh);
+        try (CheckpointEngine fresh = opener.open(into)) {
+            checksum = FullCheckpointWriter.writeWithin(heapBytes, tree, fresh);
         }
-        disk.syncFolder(into);
-        disk.syncFolder(Disk.ROOT);
-        StateCheck.evict(disk, into);
-        try (StateEngine written = StateCheck.open(disk, opener, into, tree.zxid())) {
-            if (WholeState.checksum(written) != checksum) {
-                throw new DamagedException(
+        disk.syncDirectory(into);
+        disk.syncDirectory(Disk.ROOT);
+        CheckpointVerifier.evict(disk, into);
+        try (CheckpointEngine written = CheckpointVerifier.open(disk, opener, into, tree.zxid())) {
+            if (FullCheckpointWriter.checksum(written) != checksum) {
+                throw new CorruptDataException(
                         "reading back the new checkpoint differs from what was written");
             }
         }
     }
 
     private void closeEngine() throws IOException {
-        StateEngine open = engine;
+        CheckpointEngine open = engine;
         engine = null;
         if (open != null) {
             open.close();
@@ -535,15 +550,15 @@ public final class StateStore implements Closeable {
     ///
     /// @throws NoSpaceException if less space is free
     public void requireSpace(long bytes) throws IOException {
-        long free = disk.freeBytes(CurrentFolders.stateFolder(1));
+        long free = disk.freeBytes(CurrentDirectories.stateDirectory(1));
         if (free < bytes) {
             throw new NoSpaceException(
                     "the checkpoint needs " + bytes + " bytes, and only " + free + " are free");
         }
     }
 
-    private StateEngine reopen() throws IOException {
-        StateEngine open = opener.open(folder);
+    private CheckpointEngine reopen() throws IOException {
+        CheckpointEngine open = opener.open(directory);
         engine = open;
         if (unconfirmed != null && storedZxid(open) == unconfirmed.zxid()) {
             setStored(unconfirmed);
@@ -553,12 +568,12 @@ public final class StateStore implements Closeable {
         return open;
     }
 
-    private long checkStoredZxid(StateEngine open) throws IOException {
+    private long checkStoredZxid(CheckpointEngine open) throws IOException {
         long found = storedZxid(open);
         if (found != storedZxid) {
             throw new IOException(
                     "the state in "
-                            + folder
+                            + directory
                             + " was stored at "
                             + Zxid.text(storedZxid)
                             + ", but reading it back gives "
@@ -567,9 +582,9 @@ public final class StateStore implements Closeable {
         return found;
     }
 
-    private static List<StateEngine.Change> changes(
+    private static List<CheckpointEngine.Change> changes(
             Tree older, Tree newer, UndoFiles.@Nullable Recording undo) {
-        var changes = new ArrayList<StateEngine.Change>();
+        var changes = new ArrayList<CheckpointEngine.Change>();
         newer.diffPaths(
                 older,
                 path -> changes.add(new ChangedZnode(StateCodec.znodeKey(path), newer)),
@@ -582,12 +597,12 @@ public final class StateStore implements Closeable {
     }
 
     /// Returns the changes sorted by key.
-    static List<StateEngine.Change> sorted(List<StateEngine.Change> changes) {
-        changes.sort(Comparator.comparing(StateEngine.Change::key, Arrays::compareUnsigned));
+    static List<CheckpointEngine.Change> sorted(List<CheckpointEngine.Change> changes) {
+        changes.sort(Comparator.comparing(CheckpointEngine.Change::key, Arrays::compareUnsigned));
         return changes;
     }
 
-    private record OtherChange(byte[] key, StateChange change) implements StateEngine.Change {
+    private record OtherChange(byte[] key, StateChange change) implements CheckpointEngine.Change {
         @Override
         public byte @Nullable [] value() {
             return StateCodec.value(change);
@@ -596,7 +611,7 @@ public final class StateStore implements Closeable {
 
     /// A znode that is read from the tree only when it is written, so that a flush holds keys but
     /// no copy of the data.
-    private record ChangedZnode(byte[] key, Tree tree) implements StateEngine.Change {
+    private record ChangedZnode(byte[] key, Tree tree) implements CheckpointEngine.Change {
         @Override
         public byte @Nullable [] value() {
             return StateCodec.value(tree.storedZnode(StateCodec.path(key)));
@@ -604,7 +619,7 @@ public final class StateStore implements Closeable {
     }
 
     /// Returns the zxid that an engine contains; 0 if it is empty.
-    public static long storedZxid(StateEngine engine) throws IOException {
+    public static long storedZxid(CheckpointEngine engine) throws IOException {
         byte[] value = engine.get(StateCodec.zxidKey());
         if (value == null) {
             return Zxid.NONE;
@@ -630,7 +645,8 @@ public final class StateStore implements Closeable {
     /// Never reuses the number of the directory in use, even if that directory has been lost.
     private long nextNumber() throws IOException {
         return Math.max(
-                CurrentFolders.stateNumber(folder) + 1, CurrentFolders.nextStateNumber(disk));
+                CurrentDirectories.stateNumber(directory) + 1,
+                CurrentDirectories.nextStateNumber(disk));
     }
 
     /// Deletes a snapshot that is no longer needed, unless it is being installed.
@@ -666,12 +682,12 @@ public final class StateStore implements Closeable {
         unconfirmed = null;
         forgetCorruption();
         installing = false;
-        disk.delete(folder);
-        folder = CurrentFolders.stateFolder(received.number());
+        disk.delete(directory);
+        directory = CurrentDirectories.stateDirectory(received.number());
         storedZxid = received.zxid();
         stored = received.installed();
         try {
-            engine = opener.open(folder);
+            engine = opener.open(directory);
         } catch (NoSpaceException _) {
             // The next flush opens it.
         }
@@ -685,10 +701,10 @@ public final class StateStore implements Closeable {
             return null;
         }
         if (engine != null) {
-            setStored(load(engine, folder, key));
+            setStored(load(engine, directory, key));
         } else {
-            try (StateEngine readOnly = opener.openReadOnly(folder)) {
-                setStored(load(readOnly, folder, key));
+            try (CheckpointEngine readOnly = opener.openReadOnly(directory)) {
+                setStored(load(readOnly, directory, key));
             }
         }
         return stored;

@@ -8,7 +8,7 @@ import java.util.List;
 
 /// A sorted key-value store on disk, for one checkpoint directory. An interface, so that tests can
 /// use a small one on a disk that crashes; [RocksEngine] is the real one.
-public interface StateEngine extends Closeable {
+public interface CheckpointEngine extends Closeable {
     /// A key with its new value, or null to remove the key.
     interface Change {
         byte[] key();
@@ -23,13 +23,13 @@ public interface StateEngine extends Closeable {
     interface Opener {
         /// Opens a checkpoint directory, and creates it if needed.
         ///
-        /// @throws DamagedException if the data is corrupt
+        /// @throws CorruptDataException if the data is corrupt
         /// @throws NoSpaceException if opening needs space and the disk is full
-        StateEngine open(String folder) throws IOException;
+        CheckpointEngine open(String directory) throws IOException;
 
         /// Opens an existing checkpoint directory read-only, which needs no space.
-        default StateEngine openReadOnly(String folder) throws IOException {
-            return open(folder);
+        default CheckpointEngine openReadOnly(String directory) throws IOException {
+            return open(directory);
         }
     }
 
@@ -41,7 +41,7 @@ public interface StateEngine extends Closeable {
     ///
     /// @param sorted changes in the order of their keys (as unsigned bytes), each key once
     /// @throws NoSpaceException if the disk is full. The changes may still have been stored; only
-    ///     reopening the directory reveals that
+    ///   reopening the directory reveals that
     void ingest(List<Change> sorted) throws IOException;
 
     byte @Nullable [] get(byte[] key) throws IOException;

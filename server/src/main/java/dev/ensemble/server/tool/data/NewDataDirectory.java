@@ -15,10 +15,10 @@ import java.security.SecureRandom;
 ///
 /// @param ensembleId the id in the member's configuration, or another one if it has none
 /// @param together whether all members of the configuration begin with the same data
-record NewDataFolder(Config config, String ensembleId, boolean together) {
-    static NewDataFolder of(Config config) {
+record NewDataDirectory(Config config, String ensembleId, boolean together) {
+    static NewDataDirectory of(Config config) {
         String declared = config.membership().declared().id();
-        return new NewDataFolder(
+        return new NewDataDirectory(
                 config,
                 declared.isEmpty() ? "%016x".formatted(new SecureRandom().nextLong()) : declared,
                 false);
@@ -26,9 +26,9 @@ record NewDataFolder(Config config, String ensembleId, boolean together) {
 
     /// Returns the directory of one of several members that all begin with this tree. They need the
     /// same ensemble id, so it is derived from the tree.
-    static NewDataFolder together(Config config, Tree tree) {
+    static NewDataDirectory together(Config config, Tree tree) {
         String declared = config.membership().declared().id();
-        return new NewDataFolder(
+        return new NewDataDirectory(
                 config,
                 declared.isEmpty() ? "%016x".formatted(tree.digest() + tree.zxid()) : declared,
                 true);

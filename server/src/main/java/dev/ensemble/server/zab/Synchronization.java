@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 /// itself, see [LogFeed] and [SendWindow].
 ///
 /// A part of [Leading].
-final class Synchronisation {
+final class Synchronization {
     /// Size of a chunk from memory. Two chunks are small compared with what a link may queue.
     private static final long CHUNK_BYTES = 2 << 20;
 
@@ -22,7 +22,7 @@ final class Synchronisation {
     private final LongSupplier sendHeartbeat;
 
     /// @param sendHeartbeat sends a heartbeat to all learners and returns its number
-    Synchronisation(PeerState state, LongSupplier epoch, LongSupplier sendHeartbeat) {
+    Synchronization(PeerState state, LongSupplier epoch, LongSupplier sendHeartbeat) {
         this.state = state;
         this.epoch = epoch;
         this.sendHeartbeat = sendHeartbeat;
@@ -54,7 +54,7 @@ final class Synchronisation {
     ///
     /// @param entries empty if the log no longer reaches back that far
     /// @return false if the learner must reconnect, since it has already received some of the
-    ///     entries
+    ///   entries
     boolean onLogRead(Learner learner, long after, List<RecentLog.Entry> entries) {
         LogFeed feed = learner.feed;
         if (feed == null || learner.sentZxid != after || !feed.reading) {

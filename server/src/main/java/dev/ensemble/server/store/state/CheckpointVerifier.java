@@ -1,7 +1,7 @@
 package dev.ensemble.server.store.state;
 
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.history.UndoFiles;
 
@@ -9,14 +9,14 @@ import java.io.IOException;
 
 /// Opens a checkpoint directory a second time, as startup would: from the device, without the
 /// caches and open files of the engine that is in use.
-final class StateCheck {
-    private StateCheck() {}
+final class CheckpointVerifier {
+    private CheckpointVerifier() {}
 
     /// Removes the engine's files from the page cache.
-    static void evict(Disk disk, String folder) throws IOException {
-        for (String name : disk.list(folder)) {
+    static void evict(Disk disk, String directory) throws IOException {
+        for (String name : disk.list(directory)) {
             if (!name.equals(RocksEngine.LOCK) && !name.endsWith(UndoFiles.SUFFIX)) {
-                disk.evictFromCache(folder + "/" + name);
+                disk.evictFromCache(directory + "/" + name);
             }
         }
     }
@@ -24,16 +24,17 @@ final class StateCheck {
     /// Opens a directory read-only. Reading all its keys then verifies the checksums of its tables.
     ///
     /// @param zxid the minimum that it must contain. A truncated manifest is otherwise valid
-    static StateEngine open(Disk disk, StateEngine.Opener opener, String folder, long zxid)
+    static CheckpointEngine open(
+            Disk disk, CheckpointEngine.Opener opener, String directory, long zxid)
             throws IOException {
-        if (!disk.exists(folder)) {
-            throw new DamagedException("the directory is missing");
+        if (!disk.exists(directory)) {
+            throw new CorruptDataException("the directory is missing");
         }
-        StateEngine engine = opener.openReadOnly(folder);
+        CheckpointEngine engine = opener.openReadOnly(directory);
         try {
-            long found = StateStore.storedZxid(engine);
+            long found = CheckpointStore.storedZxid(engine);
             if (found < zxid) {
-                throw new DamagedException(
+                throw new CorruptDataException(
                         "the checkpoint was stored at "
                                 + Zxid.text(zxid)
                                 + ", but reading it gives "

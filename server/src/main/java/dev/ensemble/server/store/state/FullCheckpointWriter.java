@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 
 /// Writes a whole tree into an empty checkpoint directory. The calling thread walks the tree and
 /// stores the chunks, while other threads sort and encode them.
-public final class WholeState {
+public final class FullCheckpointWriter {
     /// Number of changes that are sorted and stored together.
     private static final int CHUNK_CHANGES = 64 << 10;
 
@@ -29,9 +29,9 @@ public final class WholeState {
     private static final long CHUNK_BYTES =
             Math.clamp(Runtime.getRuntime().maxMemory() / 32 / (ENCODERS + 1), 1 << 18, 32 << 20);
 
-    private record Chunk(List<StateEngine.Change> sorted, long checksum) {}
+    private record Chunk(List<CheckpointEngine.Change> sorted, long checksum) {}
 
-    private final StateEngine engine;
+    private final CheckpointEngine engine;
     private final ExecutorService encoders;
     private final int encoderCount;
     private final long chunkBytes;
@@ -40,8 +40,8 @@ public final class WholeState {
     private long bytes;
     private long checksum;
 
-    private WholeState(
-            StateEngine engine, ExecutorService encoders, int encoderCount, long chunkBytes) {
+    private FullCheckpointWriter(
+            CheckpointEngine engine, ExecutorService encoders, int encoderCount, long chunkBytes) {
         this.encoderCount = encoderCount;
         this.chunkBytes = chunkBytes;
         this.engine = engine;
@@ -49,22 +49,22 @@ public final class WholeState {
     }
 
     /// Stores a tree. Returns the value that [#checksum] must return afterwards.
-    public static long write(Tree tree, StateEngine engine) throws IOException {
+    public static long write(Tree tree, CheckpointEngine engine) throws IOException {
         return write(tree, engine, ENCODERS, CHUNK_BYTES);
     }
 
     /// Stores a tree like [#write], in a running member: with one encoder and about this much heap.
-    static long writeWithin(long heapBytes, Tree tree, StateEngine engine) throws IOException {
+    static long writeWithin(long heapBytes, Tree tree, CheckpointEngine engine) throws IOException {
         // Two chunks are in the heap at a time, each as changes and encoded.
         return write(tree, engine, 1, heapBytes / 4);
     }
 
-    private static long write(Tree tree, StateEngine engine, int encoderCount, long chunkBytes)
+    private static long write(Tree tree, CheckpointEngine engine, int encoderCount, long chunkBytes)
             throws IOException {
         try (ExecutorService encoders =
                 Executors.newFixedThreadPool(
                         encoderCount, Thread.ofPlatform().daemon().name("encode-", 0).factory())) {
-            var state = new WholeState(engine, encoders, encoderCount, chunkBytes);
+            var state = new FullCheckpointWriter(engine, encoders, encoderCount, chunkBytes);
             try {
                 tree.diff(null, state::add);
                 state.endChunk();
@@ -102,7 +102,7 @@ public final class WholeState {
     }
 
     private static Chunk encode(List<StateChange> changes) {
-        var encoded = new ArrayList<StateEngine.Change>(changes.size());
+        var encoded = new ArrayList<CheckpointEngine.Change>(changes.size());
         long sum = 0;
         for (StateChange change : changes) {
             byte[] key = StateCodec.key(change);
@@ -110,10 +110,10 @@ public final class WholeState {
             if (value == null) {
                 throw new IllegalStateException("a whole tree removes nothing: " + change);
             }
-            encoded.add(new StateEngine.EncodedChange(key, value));
+            encoded.add(new CheckpointEngine.EncodedChange(key, value));
             sum += checksum(key, value);
         }
-        return new Chunk(StateStore.sorted(encoded), sum);
+        return new Chunk(CheckpointStore.sorted(encoded), sum);
     }
 
     /// @param left number of chunks that may remain in progress
@@ -141,7 +141,7 @@ public final class WholeState {
     }
 
     /// Returns the sum of the checksums of all stored values, read from disk.
-    public static long checksum(StateEngine engine) throws IOException {
+    public static long checksum(CheckpointEngine engine) throws IOException {
         long[] sum = new long[1];
         engine.forEach((key, value) -> sum[0] += checksum(key, value));
         return sum[0];

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.ensemble.server.store.FileStateEngine;
-import dev.ensemble.server.store.disk.DamagedException;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.FileCheckpointEngine;
+import dev.ensemble.server.store.disk.CorruptDataException;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,20 +26,21 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /// Behavior that [RocksEngine] and the engine of the crash tests share.
-final class StateEngineTest {
+final class CheckpointEngineTest {
     enum Kind {
         ROCKSDB,
         FILE
     }
 
-    private record Change(byte[] key, byte @Nullable [] value) implements StateEngine.Change {}
+    private record Change(byte[] key, byte @Nullable [] value) implements CheckpointEngine.Change {}
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
-    private StateEngine open(Kind kind) throws IOException {
+    private CheckpointEngine open(Kind kind) throws IOException {
         return switch (kind) {
-            case ROCKSDB -> RocksEngine.open(folder.resolve("state.1"));
-            case FILE -> FileStateEngine.open(FolderDisk.openReadOnly(folder), "state.1");
+            case ROCKSDB -> RocksEngine.open(directory.resolve("state.1"));
+            case FILE ->
+                    FileCheckpointEngine.open(FileSystemDisk.openReadOnly(directory), "state.1");
         };
     }
 
@@ -47,7 +48,7 @@ final class StateEngineTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static List<String> all(StateEngine engine) throws IOException {
+    private static List<String> all(CheckpointEngine engine) throws IOException {
         var all = new ArrayList<String>();
         engine.forEach((key, value) ->
                 all.add(
@@ -60,7 +61,7 @@ final class StateEngineTest {
     @ParameterizedTest
     @EnumSource
     void ingestedChangesAreStored(Kind kind) throws IOException {
-        try (StateEngine engine = open(kind)) {
+        try (CheckpointEngine engine = open(kind)) {
             assertEquals(List.of(), all(engine));
             assertNull(engine.get(bytes("a")));
             engine.ingest(
@@ -71,7 +72,7 @@ final class StateEngineTest {
             engine.ingest(
                     List.of(new Change(bytes("a"), null), new Change(bytes("c"), bytes("3"))));
         }
-        try (StateEngine engine = open(kind)) {
+        try (CheckpointEngine engine = open(kind)) {
             assertEquals(List.of("b=2", "c=3", "ü="), all(engine));
             assertNull(engine.get(bytes("a")));
             assertArrayEquals(bytes("3"), engine.get(bytes("c")));
@@ -80,8 +81,8 @@ final class StateEngineTest {
 
     @ParameterizedTest
     @EnumSource
-    void unsortedChangesAreRefused(Kind kind) throws IOException {
-        try (StateEngine engine = open(kind)) {
+    void unsortedChangesAreRejected(Kind kind) throws IOException {
+        try (CheckpointEngine engine = open(kind)) {
             var change = new Change(bytes("b"), bytes("1"));
             assertThrows(
                     IOException.class,
@@ -98,7 +99,7 @@ final class StateEngineTest {
     void behavesLikeAMap(Kind kind) throws IOException {
         var random = new Random(5);
         var map = new TreeMap<byte[], byte[]>(Arrays::compareUnsigned);
-        StateEngine engine = open(kind);
+        CheckpointEngine engine = open(kind);
         for (int round = 0; round < 40; round++) {
             var changes = new TreeMap<byte[], Change>(Arrays::compareUnsigned);
             for (int i = 0; i < 200; i++) {
@@ -135,10 +136,10 @@ final class StateEngineTest {
     @ParameterizedTest
     @EnumSource(names = "ROCKSDB")
     void damageIsReported(Kind kind) throws IOException {
-        try (StateEngine engine = open(kind)) {
+        try (CheckpointEngine engine = open(kind)) {
             engine.ingest(List.of(new Change(bytes("a"), new byte[10_000])));
         }
-        try (var files = Files.list(folder.resolve("state.1"))) {
+        try (var files = Files.list(directory.resolve("state.1"))) {
             for (Path file : files.toList()) {
                 if (file.toString().endsWith(".sst")) {
                     byte[] content = Files.readAllBytes(file);
@@ -147,36 +148,36 @@ final class StateEngineTest {
                 }
             }
         }
-        try (StateEngine engine = open(kind)) {
-            assertThrows(DamagedException.class, () -> engine.get(bytes("a")));
-            assertThrows(DamagedException.class, () -> engine.forEach((_, _) -> {}));
+        try (CheckpointEngine engine = open(kind)) {
+            assertThrows(CorruptDataException.class, () -> engine.get(bytes("a")));
+            assertThrows(CorruptDataException.class, () -> engine.forEach((_, _) -> {}));
         }
-        try (var files = Files.list(folder.resolve("state.1"))) {
+        try (var files = Files.list(directory.resolve("state.1"))) {
             for (Path file : files.filter(each -> !each.toString().endsWith(".sst")).toList()) {
                 Files.delete(file);
             }
         }
-        assertThrows(DamagedException.class, () -> open(kind).close());
+        assertThrows(CorruptDataException.class, () -> open(kind).close());
     }
 
     /// RocksDB itself would create an empty database there.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void lostPointerToTheManifestCostsNothing(boolean isDeleted) throws IOException {
-        try (StateEngine engine = open(Kind.ROCKSDB)) {
+        try (CheckpointEngine engine = open(Kind.ROCKSDB)) {
             engine.ingest(List.of(new Change(bytes("a"), bytes("kept"))));
         }
-        Path pointer = folder.resolve("state.1/CURRENT");
+        Path pointer = directory.resolve("state.1/CURRENT");
         Files.writeString(pointer, "MANIFEST-999999\n");
         if (isDeleted) {
             Files.delete(pointer);
         }
-        try (StateEngine engine =
-                RocksEngine.salvageOpener(FolderDisk.openReadOnly(folder)).open("state.1")) {
+        try (CheckpointEngine engine =
+                RocksEngine.salvageOpener(FileSystemDisk.openReadOnly(directory)).open("state.1")) {
             assertArrayEquals(bytes("kept"), engine.get(bytes("a")));
         }
         assertEquals(isDeleted, !Files.exists(pointer));
-        try (StateEngine engine = open(Kind.ROCKSDB)) {
+        try (CheckpointEngine engine = open(Kind.ROCKSDB)) {
             assertArrayEquals(bytes("kept"), engine.get(bytes("a")));
         }
     }

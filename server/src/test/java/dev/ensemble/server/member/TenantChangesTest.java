@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.member.InMemoryEnsemble.MemberKind;
 import dev.ensemble.server.member.InMemoryEnsemble.TestMember;
 import dev.ensemble.server.model.Id;
-import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 /// Tenant changes during a leader change.
-final class ClaimChangesTest {
-    private static final ClaimChange CLAIM =
-            new ClaimChange.Claim(
+final class TenantChangesTest {
+    private static final TenantChange REGISTRATION =
+            new TenantChange.Register(
                     "/search/solr",
                     "search/solr",
                     List.of(new Id("digest", "solr:1")),
@@ -32,7 +32,7 @@ final class ClaimChangesTest {
 
     private AdminAnswer ask(TestMember member) {
         long request = ++requests;
-        member.arrived.add(new Input.ChangeClaim(request, CLAIM));
+        member.arrived.add(new Input.ChangeTenant(request, REGISTRATION));
         ensemble.until(() -> !answers(member, request).isEmpty());
         return answers(member, request).getFirst();
     }
@@ -48,20 +48,20 @@ final class ClaimChangesTest {
 
     @Test
     void theAnswerComesOnceTheChangeIsCommitted() {
-        var done = assertInstanceOf(AdminAnswer.ClaimChanged.class, ask(ensemble.leader()));
+        var done = assertInstanceOf(AdminAnswer.TenantChanged.class, ask(ensemble.leader()));
         assertNotNull(done.tree().stat("/search/solr"));
         ensemble.until(() ->
                 ensemble.all.stream()
                         .allMatch(one -> one.member.tree().stat("/search/solr") != null));
         long zxid = ensemble.leader().member.tree().zxid();
-        assertInstanceOf(AdminAnswer.ClaimChanged.class, ask(ensemble.leader()));
+        assertInstanceOf(AdminAnswer.TenantChanged.class, ask(ensemble.leader()));
         assertEquals(zxid, ensemble.leader().member.tree().zxid(), "repeated: nothing to log");
     }
 
     @Test
     void aFollowerNamesTheLeader() {
-        var refused = assertInstanceOf(AdminAnswer.NotLeader.class, ask(ensemble.follower()));
-        assertEquals(ensemble.leader().myid, refused.leader());
+        var rejected = assertInstanceOf(AdminAnswer.NotLeader.class, ask(ensemble.follower()));
+        assertEquals(ensemble.leader().myid, rejected.leader());
     }
 
     /// The request is in the log of the partitioned leader. Whether the change was made is unknown,
@@ -70,7 +70,7 @@ final class ClaimChangesTest {
     void aRequestThatWasCutOffIsRepeatedAtTheNextLeader() {
         TestMember first = ensemble.leader();
         ensemble.cutOff(first);
-        first.arrived.add(new Input.ChangeClaim(++requests, CLAIM));
+        first.arrived.add(new Input.ChangeTenant(++requests, REGISTRATION));
         long request = requests;
         ensemble.until(() -> !answers(first, request).isEmpty());
         assertInstanceOf(AdminAnswer.NotLeader.class, answers(first, request).getFirst());
@@ -81,7 +81,7 @@ final class ClaimChangesTest {
                         .filter(one -> one != first && one.member.isProposing())
                         .findFirst()
                         .orElseThrow();
-        assertInstanceOf(AdminAnswer.ClaimChanged.class, ask(next));
+        assertInstanceOf(AdminAnswer.TenantChanged.class, ask(next));
         ensemble.link(first);
         ensemble.until(() -> first.member.tree().stat("/search/solr") != null);
         assertTrue(first.member.peer().isInSync());

@@ -17,17 +17,17 @@ import java.util.Map;
 ///
 /// @param size such as `8Gi`
 /// @param storageClass null for the cluster's default
-public record ClaimTemplate(String size, @Nullable String storageClass, ExtraMetadata metadata) {
+public record PvcTemplate(String size, @Nullable String storageClass, ExtraMetadata metadata) {
     /// Returns the templates of a new StatefulSet; none with ephemeral storage.
-    public static Map<VolumeKind, ClaimTemplate> of(EnsembleSpec spec) {
-        Map<VolumeKind, ClaimTemplate> templates = new EnumMap<>(VolumeKind.class);
+    public static Map<VolumeKind, PvcTemplate> of(EnsembleSpec spec) {
+        Map<VolumeKind, PvcTemplate> templates = new EnumMap<>(VolumeKind.class);
         if (spec.storage().type() == EnsembleSpec.StorageType.Persistent) {
             spec.storage()
                     .volumes()
                     .forEach((kind, volume) ->
                             templates.put(
                                     kind,
-                                    new ClaimTemplate(
+                                    new PvcTemplate(
                                             volume.size(),
                                             volume.storageClassName(),
                                             ExtraMetadata.of(spec))));
@@ -36,8 +36,8 @@ public record ClaimTemplate(String size, @Nullable String storageClass, ExtraMet
     }
 
     /// Returns the templates of an existing StatefulSet; none if it is null.
-    public static Map<VolumeKind, ClaimTemplate> in(@Nullable StatefulSet set) {
-        Map<VolumeKind, ClaimTemplate> templates = new EnumMap<>(VolumeKind.class);
+    public static Map<VolumeKind, PvcTemplate> in(@Nullable StatefulSet set) {
+        Map<VolumeKind, PvcTemplate> templates = new EnumMap<>(VolumeKind.class);
         if (set == null || set.getSpec().getVolumeClaimTemplates() == null) {
             return templates;
         }
@@ -46,7 +46,7 @@ public record ClaimTemplate(String size, @Nullable String storageClass, ExtraMet
             if (size != null) {
                 templates.put(
                         VolumeKind.of(each.getMetadata().getName()),
-                        new ClaimTemplate(
+                        new PvcTemplate(
                                 size.toString(),
                                 each.getSpec().getStorageClassName(),
                                 ExtraMetadata.trackedIn(each.getMetadata())));
@@ -57,10 +57,10 @@ public record ClaimTemplate(String size, @Nullable String storageClass, ExtraMet
 
     /// Returns the templates to apply: those of the StatefulSet if it exists, else those of the
     /// spec.
-    public static Map<VolumeKind, ClaimTemplate> toApply(
+    public static Map<VolumeKind, PvcTemplate> toApply(
             EnsembleSpec spec, @Nullable StatefulSet existing) {
-        Map<VolumeKind, ClaimTemplate> templates = of(spec);
-        Map<VolumeKind, ClaimTemplate> recorded = in(existing);
+        Map<VolumeKind, PvcTemplate> templates = of(spec);
+        Map<VolumeKind, PvcTemplate> recorded = in(existing);
         templates.replaceAll(recorded::getOrDefault);
         return templates;
     }

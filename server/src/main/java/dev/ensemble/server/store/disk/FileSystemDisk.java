@@ -29,14 +29,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// [Disk] for a directory of the file system.
-public final class FolderDisk implements Disk {
-    private static final Logger LOG = LoggerFactory.getLogger(FolderDisk.class);
+public final class FileSystemDisk implements Disk {
+    private static final Logger LOG = LoggerFactory.getLogger(FileSystemDisk.class);
     private static final String LOCK = "lock";
 
     private final Path root;
     private final @Nullable FileChannel lock;
 
-    private FolderDisk(Path root, @Nullable FileChannel lock) {
+    private FileSystemDisk(Path root, @Nullable FileChannel lock) {
         this.root = root;
         this.lock = lock;
     }
@@ -44,7 +44,7 @@ public final class FolderDisk implements Disk {
     /// Opens a data directory exclusively, and creates it if needed.
     ///
     /// @throws StoreException if another process is using it
-    public static FolderDisk lock(Path root) throws IOException {
+    public static FileSystemDisk lock(Path root) throws IOException {
         Files.createDirectories(root);
         close(root);
         FileChannel channel =
@@ -71,7 +71,7 @@ public final class FolderDisk implements Disk {
             // The disk is full. The lock works without the process id, which is only for the error
             // message above.
         }
-        return new FolderDisk(root, channel);
+        return new FileSystemDisk(root, channel);
     }
 
     /// Removes the permissions of other users, since the directory contains all data regardless of
@@ -105,8 +105,8 @@ public final class FolderDisk implements Disk {
     }
 
     /// Opens a data directory read-only, even while a member is using it.
-    public static FolderDisk openReadOnly(Path root) {
-        return new FolderDisk(root, null);
+    public static FileSystemDisk openReadOnly(Path root) {
+        return new FileSystemDisk(root, null);
     }
 
     /// Checks that no process has locked a data directory, which may be on a read-only volume.
@@ -150,10 +150,10 @@ public final class FolderDisk implements Disk {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
-        try (Stream<Path> names = Files.list(path(folder))) {
+    public List<String> list(String directory) throws IOException {
+        try (Stream<Path> names = Files.list(path(directory))) {
             return names.map(each -> each.getFileName().toString())
-                    .filter(each -> !(folder.isEmpty() && each.equals(LOCK)))
+                    .filter(each -> !(directory.isEmpty() && each.equals(LOCK)))
                     .sorted()
                     .toList();
         } catch (NoSuchFileException | NotDirectoryException _) {
@@ -175,7 +175,7 @@ public final class FolderDisk implements Disk {
     }
 
     @Override
-    public void makeFolder(String name) throws IOException {
+    public void makeDirectory(String name) throws IOException {
         Files.createDirectories(path(name));
     }
 
@@ -227,9 +227,9 @@ public final class FolderDisk implements Disk {
     }
 
     @Override
-    public void syncFolder(String name) throws IOException {
-        try (FileChannel folder = FileChannel.open(path(name), StandardOpenOption.READ)) {
-            folder.force(true);
+    public void syncDirectory(String name) throws IOException {
+        try (FileChannel directory = FileChannel.open(path(name), StandardOpenOption.READ)) {
+            directory.force(true);
         }
     }
 
@@ -261,12 +261,12 @@ public final class FolderDisk implements Disk {
                     }
 
                     @Override
-                    public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException e)
-                            throws IOException {
+                    public FileVisitResult postVisitDirectory(
+                            Path directory, @Nullable IOException e) throws IOException {
                         if (e != null) {
                             throw e;
                         }
-                        Files.deleteIfExists(folder);
+                        Files.deleteIfExists(directory);
                         return FileVisitResult.CONTINUE;
                     }
                 });
@@ -274,7 +274,7 @@ public final class FolderDisk implements Disk {
 
     /// Avoids `FileStore`, which looks for a mount point: in a chroot, `/` is not one.
     @Override
-    public long freeBytes(String folder) throws IOException {
+    public long freeBytes(String directory) throws IOException {
         totalBytes(); // Distinguishes an unreadable disk from a full one.
         return root.toFile().getUsableSpace();
     }

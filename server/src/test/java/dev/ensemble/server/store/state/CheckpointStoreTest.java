@@ -22,7 +22,7 @@ import dev.ensemble.server.proto.StoreProto;
 import dev.ensemble.server.store.DiskOperations;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
-import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.FileSystemDisk;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.SortedStateLoader;
@@ -45,8 +45,8 @@ import java.util.Objects;
 import java.util.Random;
 
 /// Stores checkpoints in RocksDB, in a real directory.
-final class StateStoreTest {
-    @TempDir Path folder;
+final class CheckpointStoreTest {
+    @TempDir Path directory;
 
     private final Random random = new Random(9);
     private Tree tree = Tree.initial();
@@ -54,7 +54,7 @@ final class StateStoreTest {
     private final List<Long> sessions = new ArrayList<>();
 
     private Store open() throws IOException {
-        return Store.open(folder, 1, HashKey.KNOWN, StoreOptions.DEFAULT);
+        return Store.open(directory, 1, HashKey.KNOWN, StoreOptions.DEFAULT);
     }
 
     private static TxnHeader header(long session) {
@@ -140,10 +140,10 @@ final class StateStoreTest {
     /// Receives the tree as a snapshot, and returns the bytes of keys and values in each ingest.
     private List<Long> ingestsOfSnapshot(long batchBytes) throws IOException {
         var ingests = new ArrayList<Long>();
-        StateEngine.Opener counting =
+        CheckpointEngine.Opener counting =
                 name -> {
-                    StateEngine engine = opener().open(name);
-                    return new StateEngine() {
+                    CheckpointEngine engine = opener().open(name);
+                    return new CheckpointEngine() {
                         @Override
                         public void ingest(List<Change> sorted) throws IOException {
                             ingests.add(
@@ -172,10 +172,13 @@ final class StateStoreTest {
                         }
                     };
                 };
-        StateStore.create(FolderDisk.openReadOnly(folder), opener(), "state.1");
-        try (StateStore states =
-                StateStore.open(
-                        FolderDisk.openReadOnly(folder), counting, "state.1", HashKey.KNOWN)) {
+        CheckpointStore.create(FileSystemDisk.openReadOnly(directory), opener(), "state.1");
+        try (CheckpointStore states =
+                CheckpointStore.open(
+                        FileSystemDisk.openReadOnly(directory),
+                        counting,
+                        "state.1",
+                        HashKey.KNOWN)) {
             SnapshotReceiver receiver = states.receive(tree.zxid(), limits(batchBytes));
             send(receiver);
             receiver.finish();
@@ -211,9 +214,9 @@ final class StateStoreTest {
 
     @Test
     void flushedDifferencesGiveTheWholeState() throws Exception {
-        StateStore.create(FolderDisk.openReadOnly(folder), opener(), "state.1");
+        CheckpointStore.create(FileSystemDisk.openReadOnly(directory), opener(), "state.1");
         for (int round = 0; round < 8; round++) {
-            try (StateStore states = states()) {
+            try (CheckpointStore states = states()) {
                 assertEquals(tree.zxid(), states.storedZxid());
                 assertEquals(tree.digest(), states.storedTree().digest());
                 assertEquals(tree.ensemble(), states.storedTree().ensemble());
@@ -227,35 +230,36 @@ final class StateStoreTest {
         assertTrue(tree.znodeCount() > 50);
     }
 
-    private StateEngine.Opener opener() {
-        return name -> RocksEngine.open(folder.resolve(name));
+    private CheckpointEngine.Opener opener() {
+        return name -> RocksEngine.open(directory.resolve(name));
     }
 
-    private StateStore states() throws IOException {
-        return StateStore.open(FolderDisk.openReadOnly(folder), opener(), "state.1", HashKey.KNOWN);
+    private CheckpointStore states() throws IOException {
+        return CheckpointStore.open(
+                FileSystemDisk.openReadOnly(directory), opener(), "state.1", HashKey.KNOWN);
     }
 
     @Test
     void onlyTheTreeThatWasStoredLastNeedsNoLoading() throws Exception {
-        StateStore.create(FolderDisk.openReadOnly(folder), opener(), "state.1");
+        CheckpointStore.create(FileSystemDisk.openReadOnly(directory), opener(), "state.1");
         grow(60);
-        try (StateStore states = states()) {
+        try (CheckpointStore states = states()) {
             states.flush(tree);
         }
         Tree known = tree;
-        try (StateStore states = states(known)) {
+        try (CheckpointStore states = states(known)) {
             assertSame(known, states.storedTree());
             grow(60);
             states.flush(tree);
         }
-        try (StateStore states = states(known)) {
+        try (CheckpointStore states = states(known)) {
             assertEquals(tree.digest(), states.storedTree().digest());
         }
     }
 
-    private StateStore states(Tree known) throws IOException {
-        return StateStore.open(
-                FolderDisk.openReadOnly(folder), opener(), "state.1", HashKey.KNOWN, known);
+    private CheckpointStore states(Tree known) throws IOException {
+        return CheckpointStore.open(
+                FileSystemDisk.openReadOnly(directory), opener(), "state.1", HashKey.KNOWN, known);
     }
 
     @Test
@@ -264,7 +268,7 @@ final class StateStoreTest {
             grow(100);
             try (Store store = open()) {
                 install(store);
-                assertEquals(tree.zxid(), store.stateZxid());
+                assertEquals(tree.zxid(), store.checkpointZxid());
             }
             try (Store store = open()) {
                 RecoveredData found = store.recovered();
@@ -274,7 +278,7 @@ final class StateStoreTest {
                 assertEquals(tree.ensemble(), found.stateEnsemble());
             }
         }
-        try (var names = Files.list(folder)) {
+        try (var names = Files.list(directory)) {
             assertEquals(
                     List.of("CURRENT", "epochs", "identity", "lock", "log.4", "state.4"),
                     names.map(each -> each.getFileName().toString()).sorted().toList());
@@ -293,7 +297,7 @@ final class StateStoreTest {
             assertFalse(store.isReserveComplete());
             store.diskOperations().perform(refill, _ -> {});
             assertTrue(store.isReserveComplete());
-            assertTrue(Files.exists(folder.resolve("log.2/reserve.1")));
+            assertTrue(Files.exists(directory.resolve("log.2/reserve.1")));
         }
     }
 
@@ -301,8 +305,8 @@ final class StateStoreTest {
     @Test
     void snapshotThatIsBeingInstalledIsNotAbandoned() throws Exception {
         grow(20);
-        StateStore.create(FolderDisk.openReadOnly(folder), opener(), "state.1");
-        try (StateStore states = states()) {
+        CheckpointStore.create(FileSystemDisk.openReadOnly(directory), opener(), "state.1");
+        try (CheckpointStore states = states()) {
             SnapshotReceiver received = states.receive(tree.zxid(), limits(1 << 20));
             send(received);
             received.finish();
@@ -313,7 +317,7 @@ final class StateStoreTest {
             assertEquals(tree.zxid(), states.flush(tree));
             states.abandon(next);
         }
-        try (var names = Files.list(folder)) {
+        try (var names = Files.list(directory)) {
             assertEquals(
                     List.of("state.2"), names.map(each -> each.getFileName().toString()).toList());
         }
@@ -323,11 +327,11 @@ final class StateStoreTest {
     @Test
     void flushKeepsNoCopyOfTheData() throws Exception {
         grow(20);
-        var ingested = new ArrayList<StateEngine.Change>();
-        StateEngine.Opener watching =
+        var ingested = new ArrayList<CheckpointEngine.Change>();
+        CheckpointEngine.Opener watching =
                 name -> {
-                    StateEngine engine = opener().open(name);
-                    return new StateEngine() {
+                    CheckpointEngine engine = opener().open(name);
+                    return new CheckpointEngine() {
                         @Override
                         public void ingest(List<Change> sorted) throws IOException {
                             ingested.addAll(sorted);
@@ -350,14 +354,17 @@ final class StateStoreTest {
                         }
                     };
                 };
-        StateStore.create(FolderDisk.openReadOnly(folder), opener(), "state.1");
-        try (StateStore states =
-                StateStore.open(
-                        FolderDisk.openReadOnly(folder), watching, "state.1", HashKey.KNOWN)) {
+        CheckpointStore.create(FileSystemDisk.openReadOnly(directory), opener(), "state.1");
+        try (CheckpointStore states =
+                CheckpointStore.open(
+                        FileSystemDisk.openReadOnly(directory),
+                        watching,
+                        "state.1",
+                        HashKey.KNOWN)) {
             states.flush(tree);
         }
         assertTrue(ingested.size() > 10);
-        for (StateEngine.Change change : ingested) {
+        for (CheckpointEngine.Change change : ingested) {
             byte[] value = change.value();
             if (value != null) {
                 assertNotSame(value, change.value());

@@ -1,8 +1,8 @@
 package dev.ensemble.server.backup;
 
 import dev.ensemble.server.backup.s3.Bucket;
+import dev.ensemble.server.zookeeper.files.DataDirectory;
 import dev.ensemble.server.zookeeper.files.DataFile;
-import dev.ensemble.server.zookeeper.files.DataFolder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import java.util.List;
 /// A directory of a ZooKeeper server that was copied into a bucket.
 ///
 /// @param prefix key prefix of its files: empty, or ending with a slash
-public record BucketFolder(Bucket bucket, String prefix) implements DataFolder {
+public record BucketDirectory(Bucket bucket, String prefix) implements DataDirectory {
     private record BucketFile(Bucket bucket, String key, long size) implements DataFile {
         @Override
         public String name() {
@@ -32,15 +32,15 @@ public record BucketFolder(Bucket bucket, String prefix) implements DataFolder {
     }
 
     @Override
-    public @Nullable DataFolder folder(String name) throws IOException {
-        var below = new BucketFolder(bucket, prefix + name + "/");
+    public @Nullable DataDirectory directory(String name) throws IOException {
+        var below = new BucketDirectory(bucket, prefix + name + "/");
         return below.names(1).isEmpty() ? null : below;
     }
 
     @Override
     public List<DataFile> files(String beginning) throws IOException {
         return bucket.entries(prefix, beginning, Integer.MAX_VALUE).stream()
-                .filter(each -> !each.isFolder())
+                .filter(each -> !each.isDirectory())
                 .<DataFile>map(each -> new BucketFile(bucket, prefix + each.name(), each.bytes()))
                 .toList();
     }
@@ -51,10 +51,10 @@ public record BucketFolder(Bucket bucket, String prefix) implements DataFolder {
     }
 
     @Override
-    public @Nullable DataFolder parent() {
+    public @Nullable DataDirectory parent() {
         return prefix.isEmpty()
                 ? null
-                : new BucketFolder(
+                : new BucketDirectory(
                         bucket,
                         prefix.substring(0, prefix.lastIndexOf('/', prefix.length() - 2) + 1));
     }

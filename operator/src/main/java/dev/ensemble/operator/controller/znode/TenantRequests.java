@@ -9,7 +9,7 @@ import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleZnode;
 import dev.ensemble.operator.api.EnsembleZnodeSpec.Identity;
 import dev.ensemble.operator.api.EnsembleZnodeSpec.IdentityType;
-import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeClaim;
+import dev.ensemble.operator.memberclient.ZnodeClient.TenantRequest;
 import dev.ensemble.operator.plan.ZnodePolicy;
 import dev.ensemble.operator.resources.ZnodeSecret;
 import dev.ensemble.operator.resources.ZnodeSecret.Password;
@@ -23,12 +23,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Builds the requests that tell the leader who may use a tenant's znode, and with which limits.
-record ZnodeClaims(EnsembleZnode resource, Ensemble ensemble) {
+record TenantRequests(EnsembleZnode resource, Ensemble ensemble) {
     private static final String DIGESTS = "digests";
     private static final String DEFAULT_ALGORITHM = "SHA1";
 
     /// @param password null if the tenant has none
-    ZnodeClaim grant(@Nullable Password password, boolean keepsOthers) {
+    TenantRequest grant(@Nullable Password password, boolean keepsOthers) {
         var identities = new TreeMap<String, List<String>>();
         if (password != null) {
             identities.put(DIGESTS, List.of(digest(password)));
@@ -42,16 +42,16 @@ record ZnodeClaims(EnsembleZnode resource, Ensemble ensemble) {
         if (max != null) {
             limits.put("maxTenants", max.longValue());
         }
-        return new ZnodeClaim(path(resource), owner(resource), identities, keepsOthers, limits);
+        return new TenantRequest(path(resource), owner(resource), identities, keepsOthers, limits);
     }
 
     /// The leader requires at least one digest, so it gets one that matches no password.
-    ZnodeClaim revocation() {
+    TenantRequest revocation() {
         // Only the quota is sent, so that a leader of an earlier release accepts the request too.
         Map<String, Long> quota = limits();
         quota.keySet().retainAll(List.of("znodes", "bytes"));
         var nobody = Map.of(DIGESTS, List.of(ZnodeSecret.user(resource) + ":revoked"));
-        return new ZnodeClaim(path(resource), owner(resource), nobody, false, quota);
+        return new TenantRequest(path(resource), owner(resource), nobody, false, quota);
     }
 
     private Map<String, Long> limits() {
