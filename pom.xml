@@ -19,7 +19,6 @@
   <!-- Two at a time, in this order (.mvn/maven.config): `e2e` waits for a cluster most of the time, while `server` computes. -->
   <modules>
     <module>server</module>
-    <module>server/devtools</module>
     <module>e2e</module>
     <module>operator/api</module>
     <module>operator</module>
@@ -128,8 +127,10 @@
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-registry-prometheus</artifactId>
+        <artifactId>micrometer-bom</artifactId>
         <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
@@ -374,6 +375,19 @@
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.2</version>
+          <configuration>
+            <protocVersion>${protobuf.version}</protocVersion>
+            <sourceDirectories>
+              <sourceDirectory>src/main/proto</sourceDirectory>
+            </sourceDirectories>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>generate</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -519,17 +533,18 @@
       </properties>
     </profile>
     <!--
-      What the launcher builds with: javac alone, in a folder of its own, so that a checked build never takes
-      over classes that were compiled without the checks.
+      What `./ensemble` builds with: javac alone, in a separate directory, so that a checked build never reuses
+      classes that were compiled without the checks.
     -->
     <profile>
       <id>launcher</id>
       <properties>
         <format.skip>true</format.skip>
         <maven.test.skip>true</maven.test.skip>
+        <unchecked.directory>launcher</unchecked.directory>
       </properties>
       <build>
-        <directory>${project.basedir}/target/launcher</directory>
+        <directory>${project.basedir}/target/${unchecked.directory}</directory>
         <pluginManagement>
           <plugins>
             <plugin>
@@ -537,6 +552,7 @@
               <configuration>
                 <compilerArgs combine.self="override">
                   <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.self="override">
                   <path>

@@ -20,7 +20,7 @@
     </dependency>
     <dependency>
       <groupId>dev.ensemble</groupId>
-      <artifactId>ensemble-server</artifactId>
+      <artifactId>ensemble-tools</artifactId>
       <version>${project.version}</version>
     </dependency>
     <!-- For the help and the completion of `ensemble bench` and `ensemble simulate`. -->

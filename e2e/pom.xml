@@ -145,7 +145,7 @@
       <dependencies>
         <dependency>
           <groupId>dev.ensemble</groupId>
-          <artifactId>ensemble-server</artifactId>
+          <artifactId>ensemble-it</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>

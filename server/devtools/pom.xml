@@ -4,31 +4,18 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.ensemble</groupId>
-    <artifactId>ensemble</artifactId>
+    <artifactId>ensemble-server</artifactId>
     <version>0.3.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>ensemble-devtools</artifactId>
   <name>Ensemble developer tools</name>
   <description>The commands `ensemble simulate` and `ensemble bench`</description>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>dev.ensemble</groupId>
-      <artifactId>ensemble-server</artifactId>
+      <artifactId>ensemble-tools</artifactId>
       <version>${project.version}</version>
     </dependency>
     <!-- Latency percentiles. -->
@@ -65,7 +52,21 @@
 
     <dependency>
       <groupId>dev.ensemble</groupId>
-      <artifactId>ensemble-server</artifactId>
+      <artifactId>ensemble-storage</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.ensemble</groupId>
+      <artifactId>ensemble-migration</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.ensemble</groupId>
+      <artifactId>ensemble-tools</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
@@ -73,19 +74,6 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- ZooKeeper needs these two to run as a server. -->
-    <dependency>
-      <groupId>io.dropwizard.metrics</groupId>
-      <artifactId>metrics-core</artifactId>
-      <version>${metrics-core.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.xerial.snappy</groupId>
-      <artifactId>snappy-java</artifactId>
-      <version>${snappy.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -111,6 +99,13 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <!-- These tests compute rather than wait. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>1</forkCount>
+        </configuration>
       </plugin>
       <!-- What the launchers and the image run: the server with this module, in target/app/lib. -->
       <plugin>

@@ -33,11 +33,12 @@ final class ImagesBuildTest {
                         "images/pom.xml",
                         "release/common.sh",
                         "release/common.options",
+                        "server/pom.xml",
                         "server/member.options")) {
             Files.createDirectories(checkout.resolve(file).getParent());
             Files.copy(Path.of("..", file), checkout.resolve(file));
         }
-        for (String module : List.of("server", "server/devtools", "operator", "operator/api")) {
+        for (String module : List.of("server/devtools", "operator", "operator/api")) {
             Files.createDirectories(checkout.resolve(module + "/src/main"));
             Files.writeString(checkout.resolve(module + "/pom.xml"), "");
         }

@@ -3,7 +3,6 @@ package dev.ensemble.server;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -15,7 +14,7 @@ import com.tngtech.archunit.lang.ArchRule;
             "dev.ensemble.server.bench",
             "dev.ensemble.server.devtools"
         },
-        importOptions = DoNotIncludeTests.class)
+        importOptions = LayoutTest.MainCode.class)
 final class DevtoolsLayoutTest {
     @ArchTest static final ArchRule SIMULATION_IS_PURE = LayoutTest.pure("simulation");
 

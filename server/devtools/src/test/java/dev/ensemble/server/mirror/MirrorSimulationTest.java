@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 
-import dev.ensemble.server.TestEffort;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.simulation.core.Violation;
+import dev.ensemble.server.testkit.TestEffort;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;

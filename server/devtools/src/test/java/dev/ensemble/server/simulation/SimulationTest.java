@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import static java.util.Map.entry;
 
-import dev.ensemble.server.TestEffort;
 import dev.ensemble.server.simulation.core.Violation;
+import dev.ensemble.server.testkit.TestEffort;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.shell.client.ConnectString;
-import dev.ensemble.server.tool.EmbeddedZooKeeper;
+import dev.ensemble.server.testkit.EmbeddedZooKeeper;
 
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;

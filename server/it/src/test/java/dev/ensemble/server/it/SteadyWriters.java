@@ -1,0 +1,60 @@
+package dev.ensemble.server.it;
+
+import dev.ensemble.server.testkit.Await;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// A group of [SteadyWriter] clients.
+@SuppressWarnings("try")
+public // ZooKeeper's close may be interrupted.
+final class SteadyWriters implements AutoCloseable {
+    private static final int TIMEOUT_SECONDS = 300;
+
+    private final List<SteadyWriter> writers = new ArrayList<>();
+
+    /// @param servers connect string of each client
+    /// @param name of their znodes, which must not exist
+    /// @param pauseMillis between two writes of a client
+    public SteadyWriters(String name, List<String> servers, int pauseMillis) throws Exception {
+        for (String each : servers) {
+            writers.add(new SteadyWriter(each, path(name, writers.size()), pauseMillis));
+        }
+    }
+
+    public static String path(String name, int writer) {
+        return "/" + name + "-" + writer;
+    }
+
+    /// Waits until each client has made this many more writes.
+    public void await(int writes) throws InterruptedException {
+        for (SteadyWriter writer : writers) {
+            int before = writer.count();
+            Await.until(
+                    "writes",
+                    () -> writer.count() > before + writes,
+                    TIMEOUT_SECONDS,
+                    () -> "after " + before);
+        }
+    }
+
+    /// Stops writing. Returns what is wrong with writes and sessions.
+    public List<String> check() throws InterruptedException {
+        var problems = new ArrayList<String>();
+        for (SteadyWriter writer : writers) {
+            String problem = writer.check();
+            if (problem != null) {
+                problems.add(problem);
+            }
+        }
+        return problems;
+    }
+
+    /// Closes the sessions. That is quick only while a server responds.
+    @Override
+    public void close() throws InterruptedException {
+        for (SteadyWriter writer : writers) {
+            writer.close();
+        }
+    }
+}
