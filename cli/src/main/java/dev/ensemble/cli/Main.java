@@ -1,5 +1,10 @@
 package dev.ensemble.cli;
 
+import dev.ensemble.cli.kubectl.KubectlPlugin;
+import dev.ensemble.cli.local.CheckCommand;
+import dev.ensemble.cli.local.DownCommand;
+import dev.ensemble.cli.local.StatusCommand;
+import dev.ensemble.cli.local.UpCommand;
 import dev.ensemble.operator.tool.OperatorCommand;
 import dev.ensemble.server.tool.EnsembleCommand;
 import dev.ensemble.server.tool.common.CommandFailure;

@@ -1,6 +1,7 @@
-/// The user-facing tools: `ensemble up`, `down` and `status`, and the kubectl plugin.
+/// The command `ensemble`, which joins the commands of `local`, `kubectl`, the server and the
+/// operator. Start with [Main].
 ///
-/// `LayoutTest` lists the operator and server packages that it must not import. Start at [Main].
+/// `LayoutTest` lists the operator and server packages that this module must not import.
 @NullMarked
 package dev.ensemble.cli;
 

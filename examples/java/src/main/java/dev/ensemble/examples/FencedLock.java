@@ -1,4 +1,4 @@
-package dev.ensemble.examples;
+package src.main.java.dev.ensemble.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

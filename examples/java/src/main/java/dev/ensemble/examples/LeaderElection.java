@@ -1,4 +1,4 @@
-package dev.ensemble.examples;
+package src.main.java.dev.ensemble.examples;
 
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;

@@ -88,18 +88,14 @@ final class LayoutTest {
                     """
                     model:
                     zab.liveness:
-                    zab.commit: model
-                    zab: model zab.commit zab.liveness
-                    tree.tenant: model
-                    tree: model tree.tenant
-                    tree.request: model tree tree.tenant
+                    zab: model zab.liveness
+                    tree: model
+                    tree.request: model tree
                     session: model
-                    tree.edit: model tree tree.request tree.tenant
-                    member: model session tree tree.edit tree.request tree.tenant zab zab.liveness
+                    member: model session tree tree.request zab zab.liveness
                     files:
                     text:
-                    memory:
-                    capacity: memory tree.request
+                    memory: tree.request
                     metrics:
                     proto:
                     wire: model
@@ -112,60 +108,52 @@ final class LayoutTest {
                     http: tls transport
                     store.disk:
                     store.log: codec metrics model store.disk zab
-                    store.state: capacity codec model store.disk store.history tree
-                    store.versions: codec model store.disk tree
-                    store.history: model store.disk store.log store.versions tree
-                    store.scrub: store.disk
-                    store: capacity codec files model store.disk store.history store.log store.scrub store.state store.versions tree zab
-                        zab.liveness
-                    history: model store.history store.log tree tree.edit tree.tenant
+                    store.state: codec memory model store.disk store.history tree
+                    store.history: codec model store.disk store.log tree
+                    store: codec files memory model store.disk store.history store.log store.state
+                        tree zab zab.liveness
+                    history: model store.history store.log tree tree.request
                     link: codec files model proto tls transport tree zab zab.liveness
                     client.stats: metrics model tree wire
                     client.activity: metrics model
                     client.budget: memory model
                     client.io: client.budget model wire
-                    client.fair: client.stats model tree.tenant
-                    client: auth client.activity client.budget client.fair client.io client.stats member memory model session tls transport tree tree.request text
-                        tree.tenant wire
-                    config: auth auth.kerberos auth.login client client.fair client.stats files member model store.disk tls zab.liveness
+                    client.fair: client.stats model tree
+                    client: auth client.activity client.budget client.fair client.io client.stats
+                        member memory model session text tls transport tree tree.request wire
+                    config: auth auth.kerberos auth.login client client.fair client.stats files
+                        member model store.disk tls zab.liveness
                     container: config files
                     process: config metrics text
-                    loop: client client.stats config link member metrics model process store store.disk store.history store.log
-                        store.scrub store.state store.versions transport tree zab zab.liveness
+                    loop: client client.stats config link member metrics model process store
+                        store.disk store.history store.log store.state transport tree zab
+                        zab.liveness
                     admin.api: diagnosis.api http
-                    status: admin.api auth capacity client client.stats config http link loop memory metrics model process store
-                        member store.history store.log store.scrub tls tree zab zab.liveness
-                    admin.query: admin.api auth http model tree
-                    admin: admin.api admin.query auth client client.stats config files http loop member model status store
-                        store.log store.versions tls tree tree.request tree.tenant zab zookeeper.files
-                    admin.members: admin.query config diagnosis.api http link loop model status zab
-                    admin.history: admin admin.api admin.members admin.query auth client config files history http loop member text
-                        model process status store store.history store.versions tree tree.edit tree.tenant
+                    status: admin.api auth client client.stats config http link loop member memory
+                        metrics model process store store.history store.log tls tree zab
+                        zab.liveness
+                    admin.query: admin.api auth config diagnosis.api http link loop model status
+                        tree zab
+                    admin: admin.api admin.query auth client client.stats config files http loop
+                        member model status store store.history store.log tls tree tree.request zab
+                        zookeeper.files
+                    admin.history: admin admin.api admin.query auth client config files history http
+                        loop member model process status store store.history text tree tree.request
                     diagnosis.api: client.activity
-                    diagnosis.scan: admin.query auth client model status tree tree.tenant
-                    diagnosis.events: diagnosis.api loop metrics store.log zab
-                    diagnosis.load: admin.members admin.query client client.activity diagnosis.api
-                        diagnosis.events diagnosis.scan loop status
-                    diagnosis.sessions: admin.members admin.query auth client client.activity diagnosis.api
-                        diagnosis.events diagnosis.scan metrics model status tree
-                    diagnosis.znodes: admin.members admin.query client client.activity diagnosis.api
-                        diagnosis.scan diagnosis.sessions model status tree
                     diagnosis: *
-                    rebalance: admin.api admin.members admin.query client client.activity diagnosis.api
-                        diagnosis.sessions config http loop model status tree
-                    zookeeper.files: capacity files model tree wire
-                    zookeeper.quorum: auth.login capacity model tree wire zookeeper.files
+                    rebalance: admin.api admin.query client client.activity config diagnosis
+                        diagnosis.api http loop model status tree
+                    zookeeper.files: files memory model tree wire
+                    zookeeper.quorum: auth.login memory model tree wire zookeeper.files
                     backup.s3: files
-                    backup: backup.s3 capacity files model store store.disk tree zookeeper.files
+                    backup: backup.s3 files memory model store store.disk tree zookeeper.files
                     shell.client: auth.login model tls wire
-                    shell: auth.kerberos auth.login config files model process shell.client tls text
+                    shell: auth.kerberos auth.login config files model process shell.client text tls
                     node: *
                     mirror: *
                     migrate: *
-                    tool.common: config process files text tls
-                    tool.adminport: admin config container files http process tls tool.common text
-                    tool.history: admin.api config http tls tool.adminport text
-                    tool.diagnosis: config diagnosis.api files http tls tool.adminport text
+                    tool.common: admin config container files http process text tls
+                    tool.diagnosis: admin.api config diagnosis.api files http text tls tool.common
                     tool.data: *
                     tool: *
                     """);

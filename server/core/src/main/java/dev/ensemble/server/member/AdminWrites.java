@@ -6,7 +6,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.edit.EditBatch;
+import dev.ensemble.server.tree.request.EditBatch;
 import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.request.TxnPreparer;
 

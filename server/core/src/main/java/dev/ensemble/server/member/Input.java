@@ -4,7 +4,7 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.edit.EditBatch;
+import dev.ensemble.server.tree.request.EditBatch;
 import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.zab.Event;
 

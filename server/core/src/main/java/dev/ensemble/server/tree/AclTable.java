@@ -1,7 +1,6 @@
 package dev.ensemble.server.tree;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.tree.tenant.Tenant;
 
 import org.jspecify.annotations.Nullable;
 

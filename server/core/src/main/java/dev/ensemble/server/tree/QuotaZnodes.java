@@ -1,7 +1,5 @@
 package dev.ensemble.server.tree;
 
-import dev.ensemble.server.tree.tenant.TenantLimits;
-
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,6 @@
 package dev.ensemble.server.tree;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.tree.tenant.TenantLimits;
-import dev.ensemble.server.tree.tenant.Tenants;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,6 @@ import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.tree.tenant.Tenants;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,6 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Stat;
-import dev.ensemble.server.tree.tenant.Tenants;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,6 @@ package dev.ensemble.server.zab;
 
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.zab.commit.Acks;
-import dev.ensemble.server.zab.commit.EarlyCommit;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,6 @@ package dev.ensemble.server.zab;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.zab.liveness.FollowerHealth;
 import dev.ensemble.server.zab.liveness.Liveness;
 

@@ -1,6 +1,5 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.zab.commit.Acks;
 import dev.ensemble.server.zab.liveness.Lag;
 import dev.ensemble.server.zab.liveness.Progress;
 

@@ -1,7 +1,6 @@
 package dev.ensemble.server.zab;
 
 import dev.ensemble.server.model.ConfirmedMark;
-import dev.ensemble.server.zab.commit.Acks;
 import dev.ensemble.server.zab.liveness.Lag;
 
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,6 @@ import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.zab.liveness.Liveness;
 import dev.ensemble.server.zab.liveness.Progress;
 

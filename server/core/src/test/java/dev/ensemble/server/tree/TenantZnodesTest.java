@@ -19,8 +19,6 @@ import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.request.TenantChange.Decision;
 import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.tree.request.TxnPreparerTest;
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;

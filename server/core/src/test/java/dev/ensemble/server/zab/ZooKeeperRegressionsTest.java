@@ -23,7 +23,6 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.zab.PeerTest.TestPeer;
-import dev.ensemble.server.zab.commit.Acks;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

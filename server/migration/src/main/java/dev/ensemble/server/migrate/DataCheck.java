@@ -1,9 +1,9 @@
 package dev.ensemble.server.migrate;
 
-import dev.ensemble.server.capacity.HeapCheck;
-import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.memory.HeapCheck;
+import dev.ensemble.server.memory.HeapTooSmallException;
 import dev.ensemble.server.mirror.EmbeddedMirror;
 import dev.ensemble.server.mirror.ZooKeeperClients;
 import dev.ensemble.server.model.Zxid;

@@ -1,9 +1,9 @@
 package dev.ensemble.server.mirror;
 
-import dev.ensemble.server.capacity.HeapCheck;
-import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.memory.HeapCheck;
 import dev.ensemble.server.memory.HeapLayout;
+import dev.ensemble.server.memory.HeapTooSmallException;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;

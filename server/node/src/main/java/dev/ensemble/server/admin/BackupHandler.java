@@ -8,7 +8,7 @@ import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.store.BackupFile;
-import dev.ensemble.server.store.versions.PinnedTree;
+import dev.ensemble.server.store.history.PinnedTree;
 import dev.ensemble.server.tree.StateSource;
 import dev.ensemble.server.tree.Tree;
 

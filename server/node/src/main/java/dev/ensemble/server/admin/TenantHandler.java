@@ -11,11 +11,11 @@ import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.tree.Tenant;
+import dev.ensemble.server.tree.TenantLimits;
 import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.TenantChange;
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import java.util.ArrayList;
 import java.util.Iterator;

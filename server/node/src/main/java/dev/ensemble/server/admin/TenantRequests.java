@@ -3,9 +3,9 @@ package dev.ensemble.server.admin;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.QuotaZnodes;
+import dev.ensemble.server.tree.Tenant;
+import dev.ensemble.server.tree.TenantLimits;
 import dev.ensemble.server.tree.request.TenantChange;
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.jspecify.annotations.Nullable;
 

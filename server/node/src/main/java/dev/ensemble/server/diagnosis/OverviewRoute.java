@@ -1,23 +1,14 @@
 package dev.ensemble.server.diagnosis;
 
 import dev.ensemble.server.admin.api.StatusJson;
-import dev.ensemble.server.admin.members.MemberQueries;
-import dev.ensemble.server.admin.members.Replies;
+import dev.ensemble.server.admin.query.MemberQueries;
 import dev.ensemble.server.admin.query.Query;
+import dev.ensemble.server.admin.query.Replies;
 import dev.ensemble.server.client.stats.ClientStats;
 import dev.ensemble.server.diagnosis.api.Finding;
 import dev.ensemble.server.diagnosis.api.MemberEvent;
 import dev.ensemble.server.diagnosis.api.Overview;
 import dev.ensemble.server.diagnosis.api.Units;
-import dev.ensemble.server.diagnosis.events.MemberEvents;
-import dev.ensemble.server.diagnosis.events.StallFindings;
-import dev.ensemble.server.diagnosis.load.EnsembleLoad;
-import dev.ensemble.server.diagnosis.load.LoadRecorder;
-import dev.ensemble.server.diagnosis.load.MemberLoad;
-import dev.ensemble.server.diagnosis.scan.PathAccess;
-import dev.ensemble.server.diagnosis.sessions.SessionEnd;
-import dev.ensemble.server.diagnosis.sessions.SessionEnds;
-import dev.ensemble.server.diagnosis.znodes.SubtreeGrowth;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.process.Release;
@@ -41,7 +32,7 @@ import java.util.stream.Stream;
 
 /// `GET /v1/overview`: the state of all members, recent events, and likely causes of trouble. Runs
 /// on the query thread.
-public final class OverviewRoute {
+final class OverviewRoute {
     private static final long EVENTS_MILLIS = TimeUnit.MINUTES.toMillis(15);
     private static final long STALL_FINDINGS_MILLIS = TimeUnit.MINUTES.toMillis(5);
     private static final int LOAD_SECONDS = 15;

@@ -1,6 +1,6 @@
-/// Answers the questions of on-call engineers: who causes the load, why a session expired, who
-/// holds a lock, what uses the space (`docs/diagnosis.md`). Start with [Diagnosis], which connects
-/// the subpackages to a member.
+/// Answers the questions of on-call engineers: who causes the load ([TopRoute]), why a session
+/// expired ([SessionExplainer]), who holds a lock ([LocksRoute]), and what uses the space
+/// ([TreeRoute]). See `docs/diagnosis.md`. Start with [Diagnosis], which connects them to a member.
 @NullMarked
 package dev.ensemble.server.diagnosis;
 

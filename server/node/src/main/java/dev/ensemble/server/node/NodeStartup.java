@@ -2,7 +2,7 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.admin.ChangeHandler;
 import dev.ensemble.server.admin.history.HistoryRoutes;
-import dev.ensemble.server.admin.members.MemberQueries;
+import dev.ensemble.server.admin.query.MemberQueries;
 import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;

@@ -4,7 +4,7 @@ import dev.ensemble.server.link.Links;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.status.StatusSource;
-import dev.ensemble.server.store.versions.OldVersions;
+import dev.ensemble.server.store.history.OldVersions;
 
 import org.jspecify.annotations.Nullable;
 

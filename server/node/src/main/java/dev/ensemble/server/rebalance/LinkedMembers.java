@@ -1,14 +1,14 @@
 package dev.ensemble.server.rebalance;
 
-import dev.ensemble.server.admin.members.MemberQueries;
-import dev.ensemble.server.admin.members.MemberQueries.Question;
-import dev.ensemble.server.admin.members.Replies;
+import dev.ensemble.server.admin.query.MemberQueries;
+import dev.ensemble.server.admin.query.MemberQueries.Question;
+import dev.ensemble.server.admin.query.Replies;
 import dev.ensemble.server.client.PartialDrain;
 import dev.ensemble.server.client.PartialDrain.Counts;
 import dev.ensemble.server.client.PartialDrain.Quota;
 import dev.ensemble.server.client.PartialDrain.Released;
+import dev.ensemble.server.diagnosis.SessionEnds;
 import dev.ensemble.server.diagnosis.api.MissingMember;
-import dev.ensemble.server.diagnosis.sessions.SessionEnds;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.status.StatusSource;

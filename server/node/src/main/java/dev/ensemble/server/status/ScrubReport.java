@@ -2,7 +2,7 @@ package dev.ensemble.server.status;
 
 import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.loop.Scrubber;
-import dev.ensemble.server.store.scrub.Finding;
+import dev.ensemble.server.store.Finding;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package dev.ensemble.server.status;
 
 import dev.ensemble.server.admin.api.StatusJson;
-import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.client.stats.ClientStats;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.member.TreeUsage;
+import dev.ensemble.server.memory.HeapCheck;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;

@@ -15,9 +15,9 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.node.ServerNode;
+import dev.ensemble.server.tree.Tenant;
+import dev.ensemble.server.tree.TenantLimits;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;

@@ -18,9 +18,9 @@ import dev.ensemble.server.model.WatchEvent;
 import dev.ensemble.server.session.MissedEvents;
 import dev.ensemble.server.session.RecentEvents;
 import dev.ensemble.server.session.Watches;
+import dev.ensemble.server.tree.Tenant;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.Reads;
-import dev.ensemble.server.tree.tenant.Tenant;
 
 import org.jspecify.annotations.Nullable;
 

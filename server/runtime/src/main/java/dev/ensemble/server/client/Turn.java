@@ -4,8 +4,8 @@ import dev.ensemble.server.client.stats.LoopMetrics;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.tree.Tenant;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.tenant.Tenant;
 
 import io.netty.channel.EventLoop;
 

@@ -1,10 +1,10 @@
 package dev.ensemble.server.loop;
 
 import dev.ensemble.server.process.ThreadPriority;
+import dev.ensemble.server.store.Finding;
+import dev.ensemble.server.store.Scrub;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.disk.StoreException;
-import dev.ensemble.server.store.scrub.Finding;
-import dev.ensemble.server.store.scrub.Scrub;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -11,8 +11,8 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.tree.TenantLimits;
 import dev.ensemble.server.tree.request.TenantChange;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 import dev.ensemble.server.wire.ClientCodec;
 
 import io.netty.buffer.ByteBuf;

@@ -13,8 +13,8 @@ import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.TxnResult;
+import dev.ensemble.server.tree.TenantLimits;
 import dev.ensemble.server.tree.request.TenantChange;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

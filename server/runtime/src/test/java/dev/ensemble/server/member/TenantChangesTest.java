@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.member.InMemoryEnsemble.MemberKind;
 import dev.ensemble.server.member.InMemoryEnsemble.TestMember;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.tree.TenantLimits;
 import dev.ensemble.server.tree.request.TenantChange;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
 

@@ -13,7 +13,6 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.request.Reads;
 import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.request.TxnPreparer;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
 

@@ -13,8 +13,6 @@ import dev.ensemble.server.model.WatchEvent;
 import dev.ensemble.server.tree.SharedTree.Client;
 import dev.ensemble.server.tree.request.TenantChange;
 import dev.ensemble.server.tree.request.TxnPreparerTest;
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -3,7 +3,7 @@ package dev.ensemble.server.history;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.store.history.HistoryView;
 import dev.ensemble.server.store.history.ZnodeState;
-import dev.ensemble.server.tree.tenant.Tenant;
+import dev.ensemble.server.tree.Tenant;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import dev.ensemble.server.store.history.HistoryView;
 import dev.ensemble.server.store.history.ZnodeState;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
-import dev.ensemble.server.tree.edit.Edit;
+import dev.ensemble.server.tree.request.Edit;
 
 import org.jspecify.annotations.Nullable;
 

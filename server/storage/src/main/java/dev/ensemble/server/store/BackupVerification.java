@@ -1,6 +1,6 @@
 package dev.ensemble.server.store;
 
-import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.memory.HeapCheck;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.StoreOptions;

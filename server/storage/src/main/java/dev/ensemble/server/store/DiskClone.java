@@ -1,8 +1,8 @@
 package dev.ensemble.server.store;
 
-import dev.ensemble.server.capacity.HeapCheck;
-import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.memory.HeapCheck;
+import dev.ensemble.server.memory.HeapTooSmallException;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;

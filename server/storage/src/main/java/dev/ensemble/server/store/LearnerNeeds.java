@@ -1,7 +1,7 @@
 package dev.ensemble.server.store;
 
-import dev.ensemble.server.store.versions.OldVersions;
-import dev.ensemble.server.store.versions.PinnedTree;
+import dev.ensemble.server.store.history.OldVersions;
+import dev.ensemble.server.store.history.PinnedTree;
 import dev.ensemble.server.tree.StateSource;
 import dev.ensemble.server.tree.Tree;
 

@@ -7,9 +7,6 @@ import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.store.log.EndMarker;
 import dev.ensemble.server.store.log.SegmentCheck;
-import dev.ensemble.server.store.scrub.Damage;
-import dev.ensemble.server.store.scrub.SmallFiles;
-import dev.ensemble.server.store.scrub.StoredPart;
 import dev.ensemble.server.store.state.CheckpointStore;
 import dev.ensemble.server.tree.Tree;
 

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.capacity.HeapCheck;
-import dev.ensemble.server.capacity.HeapTooSmallException;
+import dev.ensemble.server.memory.HeapCheck;
 import dev.ensemble.server.memory.HeapLayout;
+import dev.ensemble.server.memory.HeapTooSmallException;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 

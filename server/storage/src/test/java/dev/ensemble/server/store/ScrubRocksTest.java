@@ -10,8 +10,6 @@ import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.scrub.Finding;
-import dev.ensemble.server.store.scrub.Scrub;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;

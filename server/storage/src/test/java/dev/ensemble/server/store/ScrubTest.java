@@ -15,8 +15,6 @@ import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.LogFormat;
 import dev.ensemble.server.store.log.LogReader;
 import dev.ensemble.server.store.log.Segment;
-import dev.ensemble.server.store.scrub.Finding;
-import dev.ensemble.server.store.scrub.Scrub;
 import dev.ensemble.server.store.state.CurrentDirectories;
 import dev.ensemble.server.testkit.TestEffort;
 import dev.ensemble.server.zab.DiskOp;

@@ -25,10 +25,10 @@ import dev.ensemble.server.store.history.ZnodeState;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.Subtree;
+import dev.ensemble.server.tree.TenantLimits;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.edit.Edit;
+import dev.ensemble.server.tree.request.Edit;
 import dev.ensemble.server.tree.request.TenantChange;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

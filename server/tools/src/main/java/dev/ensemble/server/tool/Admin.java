@@ -9,7 +9,7 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.tls.TlsFailure;
-import dev.ensemble.server.tool.adminport.AdminResponse;
+import dev.ensemble.server.tool.common.AdminResponse;
 import dev.ensemble.server.tool.common.ConfigOption;
 import dev.ensemble.server.tool.common.MyidOption;
 

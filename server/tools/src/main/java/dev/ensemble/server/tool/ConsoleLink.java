@@ -9,8 +9,8 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.tls.TlsFailure;
-import dev.ensemble.server.tool.adminport.AdminClient;
-import dev.ensemble.server.tool.adminport.AdminOptions;
+import dev.ensemble.server.tool.common.AdminClient;
+import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 

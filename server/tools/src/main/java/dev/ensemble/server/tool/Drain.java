@@ -5,7 +5,7 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.tls.TlsFailure;
-import dev.ensemble.server.tool.adminport.AdminResponse;
+import dev.ensemble.server.tool.common.AdminResponse;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

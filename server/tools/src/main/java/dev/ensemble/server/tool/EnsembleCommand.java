@@ -12,13 +12,13 @@ import dev.ensemble.server.tool.data.ImportData;
 import dev.ensemble.server.tool.data.Inspect;
 import dev.ensemble.server.tool.data.Restore;
 import dev.ensemble.server.tool.data.SalvageData;
+import dev.ensemble.server.tool.diagnosis.DiffCommand;
 import dev.ensemble.server.tool.diagnosis.DuCommand;
+import dev.ensemble.server.tool.diagnosis.HistoryCommand;
 import dev.ensemble.server.tool.diagnosis.LocksCommand;
 import dev.ensemble.server.tool.diagnosis.TopCommand;
+import dev.ensemble.server.tool.diagnosis.UndoCommand;
 import dev.ensemble.server.tool.diagnosis.WhyCommand;
-import dev.ensemble.server.tool.history.DiffCommand;
-import dev.ensemble.server.tool.history.HistoryCommand;
-import dev.ensemble.server.tool.history.UndoCommand;
 
 import org.jspecify.annotations.Nullable;
 

@@ -19,7 +19,7 @@ import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tls.TlsSettings;
-import dev.ensemble.server.tool.adminport.AdminResponse;
+import dev.ensemble.server.tool.common.AdminResponse;
 import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.common.ConfigOption;
 import dev.ensemble.server.tool.common.MyidOption;

@@ -10,9 +10,9 @@ import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.rebalance.RebalanceRoutes;
 import dev.ensemble.server.text.Table;
 import dev.ensemble.server.tls.TlsFailure;
-import dev.ensemble.server.tool.adminport.AdminClient;
-import dev.ensemble.server.tool.adminport.AdminCommand;
-import dev.ensemble.server.tool.adminport.AdminOptions;
+import dev.ensemble.server.tool.common.AdminClient;
+import dev.ensemble.server.tool.common.AdminCommand;
+import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 

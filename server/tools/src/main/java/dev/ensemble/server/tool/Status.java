@@ -8,7 +8,7 @@ import dev.ensemble.server.config.PartialConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.shell.client.ConnectString;
-import dev.ensemble.server.tool.adminport.AdminResponse;
+import dev.ensemble.server.tool.common.AdminResponse;
 import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.common.MyidOption;
 

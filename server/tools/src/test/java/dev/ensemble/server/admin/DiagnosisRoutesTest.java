@@ -23,7 +23,7 @@ import dev.ensemble.server.http.Json;
 import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.TestClients;
 import dev.ensemble.server.tool.CommandRun;
-import dev.ensemble.server.tool.adminport.AdminClient;
+import dev.ensemble.server.tool.common.AdminClient;
 
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.Op;

@@ -11,7 +11,7 @@ import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.shell.TerminalOutput;
 import dev.ensemble.server.shell.client.ConnectString;
 import dev.ensemble.server.testkit.FreePorts;
-import dev.ensemble.server.tool.adminport.AdminOptions;
+import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,8 +3,8 @@ package dev.ensemble.server.tree.request;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.tree.Tenant;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.tenant.Tenant;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,9 +4,9 @@ import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.Tenant;
 import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.tenant.Tenant;
 
 import java.util.HashMap;
 import java.util.List;

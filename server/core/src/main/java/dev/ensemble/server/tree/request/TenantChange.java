@@ -9,9 +9,9 @@ import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.QuotaZnodes;
 import dev.ensemble.server.tree.Subtree;
+import dev.ensemble.server.tree.Tenant;
+import dev.ensemble.server.tree.TenantLimits;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.jspecify.annotations.Nullable;
 

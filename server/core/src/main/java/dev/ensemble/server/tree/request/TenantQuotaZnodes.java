@@ -6,9 +6,9 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.QuotaZnodes;
+import dev.ensemble.server.tree.TenantLimits;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.TreeDraft;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import java.util.ArrayList;
 import java.util.Arrays;

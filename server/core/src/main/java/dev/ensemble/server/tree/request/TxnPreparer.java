@@ -12,11 +12,11 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.ParentZnode;
 import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.Tenant;
 import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.TreeDraft;
 import dev.ensemble.server.tree.ZnodeRecord;
-import dev.ensemble.server.tree.tenant.Tenant;
 
 import org.jspecify.annotations.Nullable;
 

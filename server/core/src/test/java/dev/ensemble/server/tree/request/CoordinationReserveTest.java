@@ -9,8 +9,8 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.tree.Owner;
+import dev.ensemble.server.tree.TenantLimits;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
 

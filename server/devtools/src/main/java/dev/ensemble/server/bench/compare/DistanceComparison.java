@@ -10,7 +10,7 @@ import dev.ensemble.server.bench.load.LoadGenerator;
 import dev.ensemble.server.bench.load.Median;
 import dev.ensemble.server.bench.load.Requests;
 import dev.ensemble.server.shell.client.Client;
-import dev.ensemble.server.zab.commit.EarlyCommit;
+import dev.ensemble.server.zab.EarlyCommit;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

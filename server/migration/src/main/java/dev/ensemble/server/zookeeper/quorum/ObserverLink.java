@@ -1,7 +1,7 @@
 package dev.ensemble.server.zookeeper.quorum;
 
-import dev.ensemble.server.capacity.HeapCheck;
-import dev.ensemble.server.capacity.HeapTooSmallException;
+import dev.ensemble.server.memory.HeapCheck;
+import dev.ensemble.server.memory.HeapTooSmallException;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;

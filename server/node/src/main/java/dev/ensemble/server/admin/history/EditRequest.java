@@ -19,8 +19,8 @@ import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.Subtree;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.edit.Edit;
-import dev.ensemble.server.tree.edit.EditBatch;
+import dev.ensemble.server.tree.request.Edit;
+import dev.ensemble.server.tree.request.EditBatch;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -8,8 +8,8 @@ import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.ClientStamp;
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.tree.edit.Edit;
-import dev.ensemble.server.tree.edit.EditBatch;
+import dev.ensemble.server.tree.request.Edit;
+import dev.ensemble.server.tree.request.EditBatch;
 
 import org.jspecify.annotations.Nullable;
 

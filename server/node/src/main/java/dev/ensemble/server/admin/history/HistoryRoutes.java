@@ -3,7 +3,7 @@ package dev.ensemble.server.admin.history;
 import dev.ensemble.server.admin.ChangeHandler;
 import dev.ensemble.server.admin.api.HistoryJson;
 import dev.ensemble.server.admin.api.Route;
-import dev.ensemble.server.admin.members.MemberQueries;
+import dev.ensemble.server.admin.query.MemberQueries;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.admin.query.QueryRoutes;

@@ -9,8 +9,8 @@ import dev.ensemble.server.store.history.HistoryView;
 import dev.ensemble.server.store.history.ZnodeState;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.edit.Edit;
-import dev.ensemble.server.tree.edit.Replacement;
+import dev.ensemble.server.tree.request.Edit;
+import dev.ensemble.server.tree.request.Replacement;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,9 +10,9 @@ import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.history.HistoryView;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
-import dev.ensemble.server.tree.edit.Edit;
-import dev.ensemble.server.tree.edit.EditBatch;
-import dev.ensemble.server.tree.edit.Replacement;
+import dev.ensemble.server.tree.request.Edit;
+import dev.ensemble.server.tree.request.EditBatch;
+import dev.ensemble.server.tree.request.Replacement;
 
 import org.jspecify.annotations.Nullable;
 

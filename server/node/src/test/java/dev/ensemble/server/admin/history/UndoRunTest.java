@@ -3,7 +3,7 @@ package dev.ensemble.server.admin.history;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.ensemble.server.tree.Owner;
-import dev.ensemble.server.tree.edit.Edit;
+import dev.ensemble.server.tree.request.Edit;
 
 import org.junit.jupiter.api.Test;
 

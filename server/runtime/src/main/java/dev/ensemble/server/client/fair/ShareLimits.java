@@ -1,6 +1,6 @@
 package dev.ensemble.server.client.fair;
 
-import dev.ensemble.server.tree.tenant.TenantLimits;
+import dev.ensemble.server.tree.TenantLimits;
 
 /// The limits of one tenant on one member. -1 means no limit.
 ///

@@ -1,8 +1,8 @@
 package dev.ensemble.server.client.fair;
 
 import dev.ensemble.server.model.Id;
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.tree.tenant.Tenants;
+import dev.ensemble.server.tree.Tenant;
+import dev.ensemble.server.tree.Tenants;
 
 import org.jspecify.annotations.Nullable;
 

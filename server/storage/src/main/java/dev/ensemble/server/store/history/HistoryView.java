@@ -5,7 +5,6 @@ import dev.ensemble.server.store.disk.CorruptDataException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.LogReader;
-import dev.ensemble.server.store.versions.OldVersions;
 import dev.ensemble.server.tree.PreviousZnodes;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;

@@ -1,7 +1,7 @@
 package dev.ensemble.server.zookeeper.files;
 
-import dev.ensemble.server.capacity.HeapCheck;
-import dev.ensemble.server.capacity.HeapTooSmallException;
+import dev.ensemble.server.memory.HeapCheck;
+import dev.ensemble.server.memory.HeapTooSmallException;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Txn;

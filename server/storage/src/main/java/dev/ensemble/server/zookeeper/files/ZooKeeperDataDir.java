@@ -2,7 +2,7 @@ package dev.ensemble.server.zookeeper.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.memory.HeapCheck;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 

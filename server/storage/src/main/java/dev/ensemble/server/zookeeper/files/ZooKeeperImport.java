@@ -1,6 +1,6 @@
 package dev.ensemble.server.zookeeper.files;
 
-import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.memory.HeapCheck;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Owner;

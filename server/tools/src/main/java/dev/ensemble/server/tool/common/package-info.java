@@ -1,5 +1,5 @@
-/// What commands of all kinds share: JVM options that count as configuration keys, shared options,
-/// and how a failure is reported.
+/// What commands of all kinds share: options, calls to a member's admin port ([AdminOptions]), and
+/// how a failure is reported.
 @NullMarked
 package dev.ensemble.server.tool.common;
 

@@ -7,15 +7,15 @@ import dev.ensemble.server.admin.BackupHandler;
 import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.backup.BackupLocation;
 import dev.ensemble.server.backup.Retention;
-import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.memory.HeapTooSmallException;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.BackupVerification;
 import dev.ensemble.server.tls.TlsFailure;
-import dev.ensemble.server.tool.adminport.AdminResponse;
+import dev.ensemble.server.tool.common.AdminResponse;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.backup.s3.StoreUnavailableException;
-import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.config.SavedOptions;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.memory.HeapCheck;
 import dev.ensemble.server.mirror.ZooKeeperClients;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;

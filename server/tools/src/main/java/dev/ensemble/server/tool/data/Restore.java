@@ -1,10 +1,10 @@
 package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.backup.BackupLocation;
-import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.memory.HeapCheck;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;

@@ -3,9 +3,9 @@ package dev.ensemble.server.tool.diagnosis;
 import dev.ensemble.server.diagnosis.api.TreePage;
 import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.text.Table;
-import dev.ensemble.server.tool.adminport.AdminClient;
-import dev.ensemble.server.tool.adminport.AdminCommand;
-import dev.ensemble.server.tool.adminport.AdminOptions;
+import dev.ensemble.server.tool.common.AdminClient;
+import dev.ensemble.server.tool.common.AdminCommand;
+import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,9 +4,9 @@ import dev.ensemble.server.diagnosis.api.Locks;
 import dev.ensemble.server.diagnosis.api.SessionInfo;
 import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.text.Table;
-import dev.ensemble.server.tool.adminport.AdminClient;
-import dev.ensemble.server.tool.adminport.AdminCommand;
-import dev.ensemble.server.tool.adminport.AdminOptions;
+import dev.ensemble.server.tool.common.AdminClient;
+import dev.ensemble.server.tool.common.AdminCommand;
+import dev.ensemble.server.tool.common.AdminOptions;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

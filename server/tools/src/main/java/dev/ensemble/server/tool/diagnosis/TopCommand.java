@@ -6,9 +6,9 @@ import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.text.Durations;
 import dev.ensemble.server.text.Text;
 import dev.ensemble.server.tls.TlsFailure;
-import dev.ensemble.server.tool.adminport.AdminClient;
-import dev.ensemble.server.tool.adminport.AdminCommand;
-import dev.ensemble.server.tool.adminport.AdminOptions;
+import dev.ensemble.server.tool.common.AdminClient;
+import dev.ensemble.server.tool.common.AdminCommand;
+import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 

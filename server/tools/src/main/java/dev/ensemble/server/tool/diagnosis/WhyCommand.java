@@ -5,9 +5,9 @@ import dev.ensemble.server.diagnosis.api.SessionPage;
 import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.diagnosis.api.Why;
 import dev.ensemble.server.text.Table;
-import dev.ensemble.server.tool.adminport.AdminClient;
-import dev.ensemble.server.tool.adminport.AdminCommand;
-import dev.ensemble.server.tool.adminport.AdminOptions;
+import dev.ensemble.server.tool.common.AdminClient;
+import dev.ensemble.server.tool.common.AdminCommand;
+import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 

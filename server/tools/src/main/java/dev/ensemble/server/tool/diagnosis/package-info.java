@@ -1,5 +1,5 @@
-/// The commands `top`, `why`, `locks` and `du`. Each shows one route of the admin port and adds no
-/// analysis of its own.
+/// The commands `top`, `why`, `locks`, `du`, `history`, `diff` and `undo`. Each shows the replies
+/// of the admin port and adds no analysis of its own.
 @NullMarked
 package dev.ensemble.server.tool.diagnosis;
 
