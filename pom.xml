@@ -147,7 +147,7 @@
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
       </dependency>
-      <!-- The original, in tests only: as a client against our server, and as the server that ours is compared with. -->
+      <!-- ZooKeeper, in tests only: as a client against our server, and as the server that ours is compared with. -->
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
@@ -360,7 +360,7 @@
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
           <executions>
-            <!-- mvn -pl MODULE test-compile exec:exec@main -Dmain="CLASS ARGUMENTS": runs a program among the tests. -->
+            <!-- mvn -pl MODULE test-compile exec:exec@main -Dmain="CLASS ARGUMENTS": runs a test program, after `mvn -pl MODULE -am install -DskipTests`. -->
             <execution>
               <id>main</id>
               <configuration>

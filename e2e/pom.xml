@@ -64,7 +64,7 @@
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- These two are what the original needs to run as a server, on which the clients of the tests are tried. -->
+    <!-- ZooKeeper needs these two to run as a server, against which the test clients are checked. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>

@@ -1,4 +1,4 @@
-# The operator, as a base: a kustomization of yours names this folder under `resources`.
+# The operator, as a base: a kustomization of yours names this directory under `resources`.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -57,7 +57,7 @@
       <artifactId>zookeeper</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- These two are what the original needs to run as a server. -->
+    <!-- ZooKeeper needs these two to run as a server. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>

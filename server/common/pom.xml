@@ -34,7 +34,7 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>
     </dependency>
-    <!-- Epoll in place of the JDK's NIO: fewer system calls and less processor time for each message. -->
+    <!-- Epoll in place of the JDK's NIO: fewer system calls and less CPU time for each message. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>

@@ -33,7 +33,7 @@
       <artifactId>jline-terminal-ffm</artifactId>
       <version>${jline.version}</version>
     </dependency>
-    <!-- Backups in a bucket of an S3-compatible store. Of its HTTP clients the one that stands on the JDK alone is enough. -->
+    <!-- Backups in a bucket of an S3-compatible store. The SDK's JDK-based HTTP client is enough. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
@@ -103,7 +103,7 @@
       <version>6.0.0</version>
       <scope>test</scope>
     </dependency>
-    <!-- The original's command line, which ours is compared with, parses its options with this. -->
+    <!-- ZooKeeper's command line, which ours is compared with, parses its options with this. -->
     <dependency>
       <groupId>commons-cli</groupId>
       <artifactId>commons-cli</artifactId>
