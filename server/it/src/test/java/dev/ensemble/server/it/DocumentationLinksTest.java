@@ -123,8 +123,8 @@ final class DocumentationLinksTest {
         var broken = new ArrayList<String>();
         for (var source : sources().entrySet()) {
             for (MatchResult cited : CITED_PAGE.matcher(source.getValue()).results().toList()) {
-                Path resource =
-                        ROOT.resolve("server/common/src/test/resources").resolve(cited.group(1));
+                String module = source.getKey().toString().replaceFirst("/src/(main|test)/.*", "");
+                Path resource = Path.of(module, "src/test/resources", cited.group(1));
                 Path page = Files.exists(resource) ? resource : ROOT.resolve(cited.group(1));
                 if (!Files.exists(page)
                         || (cited.group(2) != null && !anchors(page).contains(cited.group(2)))) {
