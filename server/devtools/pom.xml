@@ -18,6 +18,12 @@
       <artifactId>ensemble-tools</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>dev.ensemble</groupId>
+      <artifactId>ensemble-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>compile</scope>
+    </dependency>
     <!-- Latency percentiles. -->
     <dependency>
       <groupId>org.hdrhistogram</groupId>

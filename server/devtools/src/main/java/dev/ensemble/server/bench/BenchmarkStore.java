@@ -5,6 +5,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.testkit.Directories;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
@@ -14,9 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
 
 /// A temporary store with a log writer.
 final class BenchmarkStore implements AutoCloseable, LogWriter.Listener {
@@ -105,10 +104,6 @@ final class BenchmarkStore implements AutoCloseable, LogWriter.Listener {
     @Override
     public void close() throws IOException {
         store.close();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        Directories.delete(directory);
     }
 }

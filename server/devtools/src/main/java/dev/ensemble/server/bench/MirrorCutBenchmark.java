@@ -5,7 +5,8 @@ import dev.ensemble.server.bench.cluster.Library;
 import dev.ensemble.server.bench.cluster.Testbed;
 import dev.ensemble.server.bench.cluster.ZooKeeperCluster;
 import dev.ensemble.server.bench.load.Median;
-import dev.ensemble.server.bench.load.StockWriter;
+import dev.ensemble.server.bench.load.StockClient;
+import dev.ensemble.server.testkit.SteadyWriter;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -84,7 +85,7 @@ final class MirrorCutBenchmark extends ClusterBenchmark {
 
     @Override
     List<Library> libraries() {
-        return List.of(Library.ZOOKEEPER, Library.CURATOR); // StockWriter links to both.
+        return List.of(Library.ZOOKEEPER, Library.CURATOR); // StockClient links to both.
     }
 
     @Override
@@ -119,35 +120,35 @@ final class MirrorCutBenchmark extends ClusterBenchmark {
         try (EnsembleCluster mirror = testbed.mirrorOf(servers)) {
             mirror.start(MIRROR);
             mirror.awaitReady();
-            List<StockWriter> writers = new ArrayList<>();
+            List<StockClient> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 String direct =
                         servesDirectly ? servers.address(1 + i % Testbed.SERVERS) + "," : "";
                 writers.add(
-                        StockWriter.java(
+                        StockClient.java(
                                 direct + mirror.connectString(), "/cut-" + round + "-" + i, 0));
-                writers.getLast().start();
+                writers.getLast().writer().start();
             }
             var _ = awaitWrites(mirror, writers);
             cut.on(mirror);
             long pauseMillis = awaitWrites(mirror, writers);
             System.out.printf("round %d: %d ms%n", round, pauseMillis);
             pausesMillis.add((double) pauseMillis);
-            for (StockWriter writer : writers) {
-                var _ = writer.finish();
-                writer.problem().ifPresent(losses::add);
+            for (StockClient writer : writers) {
+                var _ = writer.finish(losses::add);
             }
         }
     }
 
     /// Waits for more writes of every client, and returns the longest pause since the last call.
-    private static long awaitWrites(EnsembleCluster mirror, List<StockWriter> writers)
+    private static long awaitWrites(EnsembleCluster mirror, List<StockClient> clients)
             throws IOException {
-        for (StockWriter writer : writers) {
+        List<SteadyWriter> writers = clients.stream().map(StockClient::writer).toList();
+        for (SteadyWriter writer : writers) {
             long wanted = writer.acknowledged() + WRITES;
-            mirror.await("writes", () -> writer.acknowledged() >= wanted || !writer.isAlive());
+            mirror.await("writes", () -> writer.acknowledged() >= wanted || writer.hasGivenUp());
         }
-        return writers.stream().mapToLong(StockWriter::takeLongestPauseMillis).max().orElseThrow();
+        return writers.stream().mapToLong(SteadyWriter::takeLongestPauseMillis).max().orElseThrow();
     }
 
     private static boolean cut(EnsembleCluster mirror, String parameters) throws IOException {
@@ -202,7 +203,7 @@ final class MirrorCutBenchmark extends ClusterBenchmark {
         var _ = cut.get();
         mirror.start(MIRROR);
         mirror.awaitReady();
-        if (mirror.get(MIRROR, "/v1/mirror") == NOT_FOUND) {
+        if (mirror.statusOfGet(MIRROR, "/v1/mirror") == NOT_FOUND) {
             sealedBeforeKill++;
         }
     }

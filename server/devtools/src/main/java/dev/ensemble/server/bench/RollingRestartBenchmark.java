@@ -4,7 +4,8 @@ import dev.ensemble.server.bench.cluster.EnsembleCluster;
 import dev.ensemble.server.bench.cluster.Library;
 import dev.ensemble.server.bench.cluster.ServiceProxy;
 import dev.ensemble.server.bench.cluster.Testbed;
-import dev.ensemble.server.bench.load.StockWriter;
+import dev.ensemble.server.bench.load.StockClient;
+import dev.ensemble.server.testkit.SteadyWriter;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,7 +20,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// `ensemble bench rolling-restart`. The clients reach the members through one address, like a
@@ -80,14 +80,17 @@ final class RollingRestartBenchmark extends ClusterBenchmark {
         try (var service = new ServiceProxy(members)) {
             awaitEndpoints(members, service);
             Process kazoo = withKazoo ? startKazoo(testbed, service.address()) : null;
-            List<StockWriter> java = new ArrayList<>();
-            List<StockWriter> curator = new ArrayList<>();
+            List<StockClient> java = new ArrayList<>();
+            List<StockClient> curator = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
-                java.add(StockWriter.java(service.address(), "/java-" + i, pauseMillis));
-                curator.add(StockWriter.curator(service.address(), "/curator-" + i, pauseMillis));
+                java.add(StockClient.java(service.address(), "/java-" + i, pauseMillis));
+                curator.add(StockClient.curator(service.address(), "/curator-" + i, pauseMillis));
             }
-            List<StockWriter> all = Stream.concat(java.stream(), curator.stream()).toList();
-            all.forEach(Thread::start);
+            List<SteadyWriter> all =
+                    Stream.concat(java.stream(), curator.stream())
+                            .map(StockClient::writer)
+                            .toList();
+            all.forEach(SteadyWriter::start);
             members.await("writes", () -> all.stream().allMatch(each -> each.acknowledged() > 0));
             for (int i = 0; i < restarts; i++) {
                 restartAll(members, service);
@@ -106,7 +109,7 @@ final class RollingRestartBenchmark extends ClusterBenchmark {
         for (int id :
                 members.ids().stream().sorted(Comparator.comparing(id -> id == leader)).toList()) {
             members.order(id, "/v1/drain", "");
-            members.stop(id);
+            var _ = members.terminate(id);
             members.start(id);
             members.awaitReady();
             awaitEndpoints(members, service);
@@ -133,20 +136,19 @@ final class RollingRestartBenchmark extends ClusterBenchmark {
                         .redirectError(ProcessBuilder.Redirect.INHERIT));
     }
 
-    private static StockWriter.Totals finish(List<StockWriter> writers)
-            throws IOException, InterruptedException {
-        var totals = new StockWriter.Totals(0, 0, 0, 0);
-        for (StockWriter writer : writers) {
-            totals = totals.plus(writer.finish());
-            Optional<String> problem = writer.problem();
-            if (problem.isPresent()) {
-                throw new IOException("a client has given up: " + problem.get());
-            }
+    private static StockClient.Totals finish(List<StockClient> clients) throws Exception {
+        var totals = new StockClient.Totals(0, 0, 0, 0);
+        List<String> problems = new ArrayList<>();
+        for (StockClient client : clients) {
+            totals = totals.plus(client.finish(problems::add));
+        }
+        if (!problems.isEmpty()) {
+            throw new IOException("a client has given up: " + problems.getFirst());
         }
         return totals;
     }
 
-    private static StockWriter.Totals finish(Process kazoo)
+    private static StockClient.Totals finish(Process kazoo)
             throws IOException, InterruptedException {
         kazoo.getOutputStream().close();
         String counts = new String(kazoo.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -154,10 +156,10 @@ final class RollingRestartBenchmark extends ClusterBenchmark {
             throw new IOException("the kazoo clients exited with status " + kazoo.exitValue());
         }
         long[] sums = Arrays.stream(counts.strip().split(" ")).mapToLong(Long::parseLong).toArray();
-        return new StockWriter.Totals(sums[0], sums[1], sums[2], sums[3]);
+        return new StockClient.Totals(sums[0], sums[1], sums[2], sums[3]);
     }
 
-    private static void print(String library, StockWriter.Totals totals) {
+    private static void print(String library, StockClient.Totals totals) {
         System.out.printf(
                 "%s: %d writes, %d connections closed, %d requests failed, %d of them were done%n",
                 library,

@@ -64,7 +64,7 @@ final class StartupBenchmark extends ClusterBenchmark {
 
     private void restart(EnsembleCluster members, String options) throws Exception {
         int follower = members.awaitLeader() == 1 ? 2 : 1;
-        members.stop(follower);
+        var _ = members.terminate(follower);
         members.javaOptions(options);
         long begin = System.nanoTime();
         members.start(follower);
@@ -72,7 +72,7 @@ final class StartupBenchmark extends ClusterBenchmark {
                 new WriteProber(members.clientPort(follower), "/w" + follower, () -> {})) {
             while (prober.seen().acknowledged() == 0) {
                 if (!members.process(follower).isAlive()) {
-                    throw new IOException("the follower exited; see " + members.log(follower));
+                    throw new IOException("the follower exited; see " + members.logFile(follower));
                 }
                 LockSupport.parkNanos(1_000_000);
             }

@@ -126,7 +126,7 @@ final class StoringBenchmark extends ClusterBenchmark {
     private static List<Storing> storing(EnsembleCluster members) throws IOException {
         List<Storing> all = new ArrayList<>();
         for (int id : members.ids()) {
-            for (String line : Files.readAllLines(members.log(id))) {
+            for (String line : Files.readAllLines(members.logFile(id))) {
                 Matcher stored = STORED.matcher(line);
                 if (stored.find()) {
                     long end = Instant.parse(stored.group(1)).toEpochMilli();

@@ -1,5 +1,6 @@
 package dev.ensemble.server.it;
 
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.testkit.Repository;
 
 import java.io.IOException;
@@ -82,11 +83,7 @@ final class AotCache {
     static void train(Path directory, List<String> command, Use use)
             throws IOException, InterruptedException {
         Path log = directory.resolve("training.log");
-        Process training =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
+        Process training = Processes.start(new ProcessBuilder(command), log);
         try {
             use.of(training);
             // A training run that fails halfway also leaves a cache.

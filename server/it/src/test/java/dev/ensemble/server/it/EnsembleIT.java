@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.testkit.Processes;
+
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -186,26 +188,15 @@ final class EnsembleIT {
     }
 
     private static void drain(MemberProcesses members, int id) throws Exception {
-        Process drain =
-                new ProcessBuilder(
-                                MemberProcesses.command(
-                                        "drain", "--config", members.configFile(id).toString()))
-                        .redirectErrorStream(true)
-                        .start();
-        String said = new String(drain.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, drain.waitFor(), said);
+        Processes.run(
+                0, MemberProcesses.command("drain", "--config", members.configFile(id).toString()));
     }
 
     @Test
     void aWrongConfigurationIsOneLineAndExitCodeTwo() throws Exception {
         Path file = directory.resolve("wrong.cfg");
         Files.writeString(file, "dataDir=" + directory + "\nclientPort=no\n");
-        Process serve =
-                new ProcessBuilder(MemberProcesses.command("serve", file.toString()))
-                        .redirectErrorStream(true)
-                        .start();
-        String said = new String(serve.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(2, serve.waitFor(), said);
+        String said = Processes.run(2, MemberProcesses.command("serve", file.toString()));
         assertEquals(1, said.lines().count(), said);
         assertTrue(said.contains("clientPort=no"), said);
     }

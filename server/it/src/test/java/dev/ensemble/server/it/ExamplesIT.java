@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ensemble.server.testkit.Await;
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.testkit.Repository;
 import dev.ensemble.server.testkit.TestClients;
 
@@ -234,12 +235,7 @@ final class ExamplesIT {
         Collections.addAll(command, arguments);
         Path output = Files.createTempFile(directory, example, ".out");
         var participant =
-                new Participant(
-                        new ProcessBuilder(command)
-                                .redirectErrorStream(true)
-                                .redirectOutput(output.toFile())
-                                .start(),
-                        output);
+                new Participant(Processes.start(new ProcessBuilder(command), output), output);
         participants.add(participant);
         return participant;
     }

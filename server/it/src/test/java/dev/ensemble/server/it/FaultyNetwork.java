@@ -85,7 +85,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         for (int to : members.ids()) {
             for (int from : members.ids()) {
                 if (from != to) {
-                    proxy(new Direction(from, to), members.peerPort(to));
+                    proxy(new Direction(from, to), members.quorumPort(to));
                 }
             }
             proxy(new Direction(CLIENT, to), members.clientPort(to));

@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.testkit.TestClients;
 
 import org.apache.zookeeper.CreateMode;
@@ -162,16 +161,6 @@ final class FullTreeOperationsIT {
     /// Runs a command in a JVM of its own, and returns its output.
     private static String run(int expectedCode, String heap, Object... arguments) throws Exception {
         String[] words = Stream.of(arguments).map(String::valueOf).toArray(String[]::new);
-        Process process =
-                new ProcessBuilder(ServerJvm.command(List.of(heap), MAIN, words))
-                        .redirectErrorStream(true)
-                        .start();
-        try {
-            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-            assertEquals(expectedCode, process.waitFor(), output);
-            return output;
-        } finally {
-            process.destroyForcibly();
-        }
+        return Processes.run(expectedCode, ServerJvm.command(List.of(heap), MAIN, words));
     }
 }

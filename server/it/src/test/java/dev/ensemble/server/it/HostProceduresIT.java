@@ -15,6 +15,7 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.FreePorts;
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.testkit.Repository;
 import dev.ensemble.server.tool.CommandRun;
 import dev.ensemble.server.tool.EnsembleCommand;
@@ -35,7 +36,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -351,14 +351,11 @@ final class HostProceduresIT {
         }
     }
 
-    private void shell(String script) throws IOException, InterruptedException {
-        Process shell =
-                new ProcessBuilder("sh", "-ec", script)
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .start();
-        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, shell.waitFor(), output);
+    private void shell(String script) throws IOException {
+        var result =
+                Processes.run(
+                        new ProcessBuilder("sh", "-ec", script).directory(directory.toFile()));
+        assertEquals(0, result.code(), result.output());
     }
 
     private void declare(Host host) throws IOException {

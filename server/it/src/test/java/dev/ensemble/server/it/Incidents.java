@@ -4,6 +4,7 @@ import static org.apache.zookeeper.CreateMode.PERSISTENT;
 import static org.apache.zookeeper.CreateMode.PERSISTENT_SEQUENTIAL;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.testkit.TestClients;
 
 import org.apache.curator.framework.CuratorFramework;

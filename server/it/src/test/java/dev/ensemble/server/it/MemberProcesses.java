@@ -2,10 +2,9 @@ package dev.ensemble.server.it;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
-import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.Await.Condition;
-import dev.ensemble.server.testkit.FreePorts;
+import dev.ensemble.server.testkit.LocalEnsemble;
 import dev.ensemble.server.testkit.Repository;
 import dev.ensemble.server.testkit.SharedNumber;
 import dev.ensemble.server.tool.SlowDiskMember;
@@ -13,15 +12,12 @@ import dev.ensemble.server.tool.SlowDiskMember;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,16 +25,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// An ensemble of this server's processes on this machine, which tests start, kill and restart.
-public final class MemberProcesses extends Processes {
+public final class MemberProcesses extends LocalEnsemble {
     private static final String MAIN = "dev.ensemble.server.tool.Main";
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private final Path directory;
     private final int founders;
-    private final int[] ports;
+
     private final List<String> options;
     private final Network network;
     private final Map<Integer, String> builds = new HashMap<>();
@@ -46,8 +40,6 @@ public final class MemberProcesses extends Processes {
     private boolean slowDisks;
     private @Nullable String launched;
     private final String launcher = Repository.file("ensemble").toString();
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(30)).build();
 
     /// Addresses of the members, where they are not simply on localhost.
     interface Network {
@@ -95,42 +87,14 @@ public final class MemberProcesses extends Processes {
     private MemberProcesses(
             Path directory, int size, int founders, List<String> options, Network network)
             throws IOException {
-        super(size);
+        super(directory, "member", size);
         this.network = network;
         this.options = options;
-        this.directory = directory;
         this.founders = founders;
-        this.ports = FreePorts.take(size * 3);
         for (int id : ids()) {
             Files.createDirectories(dataDir(id));
             Files.writeString(configFile(id), config(id));
         }
-    }
-
-    @Override
-    public int clientPort(int id) {
-        return ports[(id - 1) * 3];
-    }
-
-    int peerPort(int id) {
-        return ports[(id - 1) * 3 + 1];
-    }
-
-    int adminPort(int id) {
-        return ports[(id - 1) * 3 + 2];
-    }
-
-    Path dataDir(int id) {
-        return directory.resolve("data" + id);
-    }
-
-    public Path configFile(int id) {
-        return directory.resolve("zoo" + id + ".cfg");
-    }
-
-    @Override
-    Path logFile(int id) {
-        return directory.resolve("member" + id + ".log");
     }
 
     /// Sets additional lines of a member's configuration, which replace those set before.
@@ -144,13 +108,8 @@ public final class MemberProcesses extends Processes {
         // The timeout is long: killed processes are noticed at once, and a live process may stall
         // for a while on a busy machine.
         text.append("heartbeatTimeoutMillis=2000\n");
-        text.append("dataDir=").append(dataDir(id)).append('\n');
-        text.append("clientPort=").append(clientPort(id)).append('\n');
-        text.append("clientPortAddress=127.0.0.1\nmaxSessionTimeout=600000\n");
-        text.append("admin.serverAddress=127.0.0.1\n");
-        text.append("admin.serverPort=").append(adminPort(id)).append('\n');
-        text.append("admin.tokenFile=").append(directory.resolve("token" + id)).append('\n');
-        text.append("4lw.commands.whitelist=*\n");
+        text.append(ownSettings(id)).append(adminSettings(id));
+        text.append("maxSessionTimeout=600000\n4lw.commands.whitelist=*\n");
         for (int other : ids()) {
             if (other <= founders || other == id) {
                 text.append(memberLine(other)).append('\n');
@@ -163,14 +122,9 @@ public final class MemberProcesses extends Processes {
         return text.toString();
     }
 
-    /// Returns the member's line, as in configuration files and membership changes.
-    String memberLine(int id) {
-        // The syntax requires an election port, which this server does not use.
-        return String.format("server.%d=%s:%d:%d", id, network.host(id), peerPort(id), id);
-    }
-
-    public Path tokenFile(int id) {
-        return directory.resolve("token" + id);
+    @Override
+    protected String host(int id) {
+        return network.host(id);
     }
 
     public MemberProcesses startAll() throws IOException {
@@ -180,7 +134,7 @@ public final class MemberProcesses extends Processes {
         return this;
     }
 
-    @Override
+    /// Starts a member, with the data that it had if it was started before.
     public void start(int id) throws IOException {
         if (slowDisks) {
             startProgram(id, SlowDiskMember.class, syncMillisFile(id).toString());
@@ -200,7 +154,7 @@ public final class MemberProcesses extends Processes {
     }
 
     private Path syncMillisFile(int id) {
-        return directory.resolve("sync-millis" + id);
+        return file("sync-millis" + id);
     }
 
     /// Sets additional JVM options of one member from its next start on.
@@ -233,10 +187,10 @@ public final class MemberProcesses extends Processes {
                 new ArrayList<>(List.of("serve", configFile(id).toString(), "--myid", "" + id));
         serve.addAll(List.of(more));
         if (launched == null) {
-            run(id, program(id, MAIN, serve));
+            launch(id, new ProcessBuilder(program(id, MAIN, serve)));
         } else {
             serve.addAll(0, List.of("env", "ENSEMBLE_JAVA_OPTS=" + launched, launcher));
-            run(id, serve);
+            launch(id, new ProcessBuilder(serve));
         }
     }
 
@@ -247,7 +201,7 @@ public final class MemberProcesses extends Processes {
         List<String> mirror = new ArrayList<>(List.of("mirror", "start"));
         mirror.addAll(List.of(servers));
         mirror.addAll(List.of("--config", configFile(id).toString(), "--myid", "" + id));
-        run(id, program(id, MAIN, mirror));
+        launch(id, new ProcessBuilder(program(id, MAIN, mirror)));
     }
 
     /// Starts a member with a main class of the test.
@@ -256,7 +210,7 @@ public final class MemberProcesses extends Processes {
     public void startProgram(int id, Class<?> program, String... more) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(configFile(id).toString(), "" + id));
         arguments.addAll(List.of(more));
-        run(id, program(id, program.getName(), arguments));
+        launch(id, new ProcessBuilder(program(id, program.getName(), arguments)));
     }
 
     private List<String> program(int id, String program, List<String> arguments)
@@ -274,16 +228,6 @@ public final class MemberProcesses extends Processes {
     /// Returns the command that runs this server with the given arguments.
     public static List<String> command(String... arguments) {
         return ServerJvm.command(List.of(), MAIN, arguments);
-    }
-
-    /// Deletes a member's data, as if its disk were lost.
-    void deleteData(int id) throws IOException {
-        try (Stream<Path> files = Files.walk(dataDir(id))) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
-        Files.createDirectories(dataDir(id));
     }
 
     /// Returns the member's status; null if it does not respond.
@@ -323,15 +267,7 @@ public final class MemberProcesses extends Processes {
         return send(id, path, HttpRequest.newBuilder().GET());
     }
 
-    public HttpResponse<String> send(int id, String path, HttpRequest.Builder request)
-            throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + adminPort(id) + path);
-        return http.send(
-                request.uri(uri).timeout(Duration.ofSeconds(30)).build(),
-                HttpResponse.BodyHandlers.ofString());
-    }
-
-    @Override
+    /// Returns the leader, once there is one and it serves.
     public int awaitLeader() throws InterruptedException {
         int[] leader = new int[1];
         await(
@@ -351,7 +287,7 @@ public final class MemberProcesses extends Processes {
         return leader[0];
     }
 
-    @Override
+    /// Waits until every member is in sync with the leader and serves.
     public void awaitAllSynced() throws InterruptedException {
         await(
                 "all members in sync",
@@ -369,16 +305,8 @@ public final class MemberProcesses extends Processes {
 
     void transferLeadership(int to) throws IOException, InterruptedException {
         for (int leader = awaitLeader(); leader != to; leader = awaitLeader()) {
-            String token = AdminToken.read(tokenFile(leader));
-            var _ =
-                    send(
-                            leader,
-                            "/v1/leadership:transfer",
-                            HttpRequest.newBuilder()
-                                    .header("Authorization", "Bearer " + token)
-                                    .POST(
-                                            HttpRequest.BodyPublishers.ofString(
-                                                    "{\"to\": " + to + "}")));
+            var body = HttpRequest.BodyPublishers.ofString("{\"to\": " + to + "}");
+            var _ = send(leader, "/v1/leadership:transfer", authorized(leader).POST(body));
         }
     }
 
@@ -392,19 +320,6 @@ public final class MemberProcesses extends Processes {
                 });
     }
 
-    /// Returns whether a member serves and belongs to the committed configuration. That
-    /// configuration is committed a moment after the first leader is elected.
-    boolean isReady(int id) {
-        try {
-            return get(id, "/readyz").statusCode() == 200;
-        } catch (IOException _) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
-    }
-
     /// Polls the condition at growing intervals, since each check may cost the members more than
     /// their own work. The test fails if it does not hold within five minutes.
     public void await(String what, Condition condition) throws InterruptedException {
@@ -414,11 +329,5 @@ public final class MemberProcesses extends Processes {
     /// Polls the condition for at most this many seconds.
     void await(String what, Condition condition, long seconds) throws InterruptedException {
         Await.until(what, condition, seconds, this::logs);
-    }
-
-    @Override
-    public void close() {
-        http.close();
-        super.close();
     }
 }

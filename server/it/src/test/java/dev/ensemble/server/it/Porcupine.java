@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.testkit.Repository;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,26 +23,23 @@ final class Porcupine {
     /// not available.
     ///
     /// @return the checker's output, whose last line is "Ok" if the history is linearizable
-    static String check(List<ClientHistory.Request> history, Path file)
-            throws IOException, InterruptedException {
+    static String check(List<ClientHistory.Request> history, Path file) throws IOException {
         var lines = new ArrayList<String>();
         for (ClientHistory.Request request : history) {
             lines.add(JSON.std.asString(request));
         }
         Files.write(file, lines);
         assumeAvailable();
-        Process checker = go("run", ".").redirectInput(file.toFile()).start();
-        String output = output(checker);
-        assertEquals(0, checker.waitFor(), output);
-        return output;
+        var result = Processes.run(go("run", ".").redirectInput(file.toFile()));
+        assertEquals(0, result.code(), result.output());
+        return result.output().strip();
     }
 
-    private static void assumeAvailable() throws InterruptedException {
+    private static void assumeAvailable() {
         try {
-            Process download = go("mod", "download").start();
-            String output = output(download);
-            if (download.waitFor() != 0) {
-                abort("cannot download Porcupine: " + output);
+            var download = Processes.run(go("mod", "download"));
+            if (download.code() != 0) {
+                abort("cannot download Porcupine: " + download.output());
             }
         } catch (IOException e) {
             abort("Porcupine needs Go on the PATH: " + e.getMessage());
@@ -51,11 +48,6 @@ final class Porcupine {
 
     private static ProcessBuilder go(String verb, String argument) {
         return new ProcessBuilder("go", verb, argument)
-                .directory(Repository.file("server/it/src/test/porcupine").toFile())
-                .redirectErrorStream(true);
-    }
-
-    private static String output(Process process) throws IOException {
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+                .directory(Repository.file("server/it/src/test/porcupine").toFile());
     }
 }

@@ -1,5 +1,6 @@
 package dev.ensemble.server.it;
 
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.testkit.Repository;
 
 import java.io.File;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.jar.JarFile;
@@ -78,14 +78,11 @@ public final class ServerJvm {
 
     private static List<String> java(
             List<String> options, String classPath, String program, String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(ProcessHandle.current().info().command().orElseThrow());
-        OPTION_FILES.forEach(file -> command.add("@" + file));
-        command.addAll(SHORT_RUN);
-        command.addAll(options);
-        command.addAll(List.of("-cp", classPath, program));
-        command.addAll(Arrays.asList(arguments));
-        return command;
+        List<String> all = new ArrayList<>();
+        OPTION_FILES.forEach(file -> all.add("@" + file));
+        all.addAll(SHORT_RUN);
+        all.addAll(options);
+        return Processes.java(all, classPath, program, arguments);
     }
 
     private static Build prepare() {

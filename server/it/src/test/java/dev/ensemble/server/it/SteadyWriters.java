@@ -1,14 +1,17 @@
 package dev.ensemble.server.it;
 
 import dev.ensemble.server.testkit.Await;
+import dev.ensemble.server.testkit.SteadyWriter;
+import dev.ensemble.server.testkit.TestClients;
+
+import org.apache.zookeeper.ZooKeeper;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /// A group of [SteadyWriter] clients.
-@SuppressWarnings("try")
-public // ZooKeeper's close may be interrupted.
-final class SteadyWriters implements AutoCloseable {
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
+public final class SteadyWriters implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 300;
 
     private final List<SteadyWriter> writers = new ArrayList<>();
@@ -18,8 +21,18 @@ final class SteadyWriters implements AutoCloseable {
     /// @param pauseMillis between two writes of a client
     public SteadyWriters(String name, List<String> servers, int pauseMillis) throws Exception {
         for (String each : servers) {
-            writers.add(new SteadyWriter(each, path(name, writers.size()), pauseMillis));
+            writers.add(start(each, path(name, writers.size()), pauseMillis));
         }
+    }
+
+    /// Starts a single writer with a long-lived session.
+    public static SteadyWriter start(String servers, String path, int pauseMillis)
+            throws Exception {
+        var client = new ZooKeeper(servers, TestClients.LASTING_SESSION_MILLIS, _ -> {});
+        var writer =
+                new SteadyWriter(client, new SteadyWriter.JavaCalls(client), path, pauseMillis);
+        writer.start();
+        return writer;
     }
 
     public static String path(String name, int writer) {

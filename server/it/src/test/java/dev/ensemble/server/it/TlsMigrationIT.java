@@ -148,13 +148,13 @@ final class TlsMigrationIT {
                 }
             }
             for (int id : members.ids()) {
-                assertEquals("CN=zk-" + id, speaker(members.peerPort(id)));
-                assertTrue(closesPlaintext(members.peerPort(id)));
+                assertEquals("CN=zk-" + id, speaker(members.quorumPort(id)));
+                assertTrue(closesPlaintext(members.quorumPort(id)));
             }
             // Members use new certificates without a restart.
             ca.issue("CN=zk-new", "ip:127.0.0.1").pair(directory, "zk-1");
             members.await(
-                    "new certificate", () -> speaker(members.peerPort(1)).equals("CN=zk-new"));
+                    "new certificate", () -> speaker(members.quorumPort(1)).equals("CN=zk-new"));
             for (Writer writer : writers) {
                 int before = writer.written.get();
                 members.await("writes of " + writer.path, () -> writer.written.get() > before + 10);

@@ -1,13 +1,13 @@
 package dev.ensemble.server.it;
 
 import dev.ensemble.server.testkit.FreePorts;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.testkit.Repository;
+import dev.ensemble.server.testkit.TestClients;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
-import org.apache.zookeeper.ZooKeeper;
 
 import java.io.File;
 import java.io.IOException;
@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -78,16 +77,12 @@ public final class ZooKeeperJvm {
 
     private static List<String> java(
             List<String> options, String classPath, String program, String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(ProcessHandle.current().info().command().orElseThrow());
-        command.addAll(SHORT_RUN);
-        command.add(
+        List<String> all = new ArrayList<>(SHORT_RUN);
+        all.add(
                 "-Dlogback.configurationFile="
                         + Repository.file("server/testkit/src/test/resources/logback-test.xml"));
-        command.addAll(options);
-        command.addAll(List.of("-cp", classPath, program));
-        command.addAll(Arrays.asList(arguments));
-        return command;
+        all.addAll(options);
+        return Processes.java(all, classPath, program, arguments);
     }
 
     private static List<String> prepare() {
@@ -139,10 +134,7 @@ public final class ZooKeeperJvm {
 
     @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
     private static void use(String address) throws IOException, InterruptedException {
-        try (var client = new ZooKeeper(address, SESSION_MILLIS, _ -> {})) {
-            while (client.getState() != ZooKeeper.States.CONNECTED) {
-                Pause.millis(10);
-            }
+        try (var client = TestClients.connect(address, SESSION_MILLIS)) {
             client.create("/a", new byte[1], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             client.setData("/a", new byte[2], 0);
             client.getData("/a", true, null);

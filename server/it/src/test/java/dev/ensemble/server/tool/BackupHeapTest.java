@@ -3,8 +3,6 @@ package dev.ensemble.server.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.sun.net.httpserver.HttpServer;
 
 import dev.ensemble.server.it.ServerJvm;
@@ -14,6 +12,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.BackupFile;
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.tree.Tree;
 
 import org.junit.jupiter.api.Test;
@@ -61,14 +60,11 @@ final class BackupHeapTest {
                         "--from=" + url + "," + url,
                         "--secret-file=" + Files.writeString(directory.resolve("secret"), "open"),
                         "--patience=0");
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try {
-            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-            assertEquals(1, process.waitFor(), output);
+            String output = Processes.run(1, command);
             assertEquals(1, downloads.get(), output);
             assertTrue(output.contains("no backup: not enough memory"), output);
         } finally {
-            process.destroyForcibly();
             member.stop(0);
         }
     }

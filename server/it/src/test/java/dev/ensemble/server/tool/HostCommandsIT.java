@@ -14,6 +14,7 @@ import dev.ensemble.server.it.ServerJvm;
 import dev.ensemble.server.process.LogSettings;
 import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.FreePorts;
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.tool.common.JvmOptions;
 
 import org.junit.jupiter.api.Test;
@@ -49,13 +50,10 @@ final class HostCommandsIT {
         assertEquals(1, CommandRun.of("status", config).code());
 
         Path log = directory.resolve("log");
-        var serve =
-                new ProcessBuilder(MemberProcesses.command("serve", config))
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile());
+        var serve = new ProcessBuilder(MemberProcesses.command("serve", config));
         serve.environment()
                 .putAll(Map.of("ENSEMBLE_LOG_FORMAT", "json", "KAFKA_HEAP_OPTS", "-Xmx77m"));
-        Process server = serve.start();
+        Process server = Processes.start(serve, log);
         try {
             Await.until("role", () -> CommandRun.of("status", config).code() == 0, 300, () -> "");
             assertEquals(
@@ -84,11 +82,7 @@ final class HostCommandsIT {
                         "zk:" + port,
                         "ls",
                         "/");
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("cli").toFile())
-                .start()
-                .waitFor();
+        return Processes.run(new ProcessBuilder(command)).code();
     }
 
     @Test

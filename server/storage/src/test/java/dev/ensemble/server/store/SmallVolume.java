@@ -2,12 +2,13 @@ package dev.ensemble.server.store;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.ensemble.server.testkit.Processes;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -35,19 +36,12 @@ public final class SmallVolume implements AutoCloseable {
     }
 
     /// Returns the output if the command failed, otherwise null.
-    private static @Nullable String run(String... command) throws IOException {
-        Process process;
+    private static @Nullable String run(String... command) {
         try {
-            process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            var result = Processes.run(new ProcessBuilder(command));
+            return result.code() == 0 ? null : result.output().strip();
         } catch (IOException e) {
             return e.toString();
-        }
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        try {
-            return process.waitFor() == 0 ? null : said.strip();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
         }
     }
 

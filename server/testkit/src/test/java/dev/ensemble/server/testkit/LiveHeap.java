@@ -31,23 +31,18 @@ public final class LiveHeap {
 
     /// Runs a main class that prints this many samples.
     public static List<Sample> samplesOf(Class<?> main, int count) throws IOException {
-        Process process =
-                new ProcessBuilder(
-                                ProcessHandle.current().info().command().orElseThrow(),
-                                "-Xmx256m",
-                                "-XX:+UseG1GC",
-                                "-XX:+UseCompactObjectHeaders",
-                                "-XX:MarkSweepDeadRatio=0",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                main.getName())
-                        .redirectErrorStream(true)
-                        .start();
-        List<String> lines;
-        try (var output = process.inputReader()) {
-            lines = output.lines().toList();
-        }
+        List<String> options =
+                List.of(
+                        "-Xmx256m",
+                        "-XX:+UseG1GC",
+                        "-XX:+UseCompactObjectHeaders",
+                        "-XX:MarkSweepDeadRatio=0",
+                        "-XX:TieredStopAtLevel=1");
+        String classPath = System.getProperty("java.class.path");
+        List<String> lines =
+                Processes.run(0, Processes.java(options, classPath, main.getName()))
+                        .lines()
+                        .toList();
         List<Sample> samples =
                 lines.stream()
                         .filter(line -> line.startsWith(PREFIX))

@@ -2,6 +2,8 @@ package dev.ensemble.server.bench.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.ensemble.server.testkit.Processes;
+
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -40,12 +42,9 @@ public final class EtcdCluster extends LocalCluster {
         }
 
         private static String version(Path file) throws IOException {
-            Process process =
-                    new ProcessBuilder(file.toString(), "--version")
-                            .redirectErrorStream(true)
-                            .start();
-            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-            return output.lines()
+            return Processes.run(new ProcessBuilder(file.toString(), "--version"))
+                    .output()
+                    .lines()
                     .filter(line -> line.startsWith("etcd Version: "))
                     .map(line -> line.substring(line.lastIndexOf(' ') + 1))
                     .findFirst()
@@ -67,12 +66,12 @@ public final class EtcdCluster extends LocalCluster {
     }
 
     @Override
-    ProcessBuilder command(int id, Path configuration, List<String> jvmOptions) {
+    ProcessBuilder command(int id, List<String> jvmOptions) {
         var command =
                 new ProcessBuilder(
                         binary.toString(),
                         "--name=member" + id,
-                        "--data-dir=" + dataDirectory(id).resolve("etcd"),
+                        "--data-dir=" + dataDir(id).resolve("etcd"),
                         "--listen-client-urls=http://" + address(id),
                         "--advertise-client-urls=http://" + address(id),
                         "--listen-peer-urls=" + peerUrl(id),
@@ -97,8 +96,8 @@ public final class EtcdCluster extends LocalCluster {
     }
 
     @Override
-    String mode(int id) {
-        String metrics = send(id, "/metrics", HttpRequest.newBuilder()).orElse("");
+    protected String mode(int id) {
+        String metrics = fetch(id, "/metrics", HttpRequest.newBuilder()).orElse("");
         if (metrics.contains("\netcd_server_is_leader 1")) {
             return "leader";
         }
@@ -118,19 +117,18 @@ public final class EtcdCluster extends LocalCluster {
                                                     base64.encodeToString(value)))
                             .collect(Collectors.joining(",", "{\"success\":[", "]}"));
             var request = HttpRequest.newBuilder().POST(HttpRequest.BodyPublishers.ofString(txn));
-            if (send(1, "/v3/kv/txn", request).isEmpty()) {
-                throw new IOException(product() + " did not store the keys; see " + log(1));
+            if (fetch(1, "/v3/kv/txn", request).isEmpty()) {
+                throw new IOException(product() + " did not store the keys; see " + logFile(1));
             }
         }
     }
 
     /// Returns the body of a successful response.
-    private Optional<String> send(int id, String path, HttpRequest.Builder request) {
+    private Optional<String> fetch(int id, String path, HttpRequest.Builder request) {
         request.uri(URI.create("http://" + address(id) + path)).timeout(Duration.ofSeconds(30));
         return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
                 .thenApply(response ->
-                        Optional.of(response.body())
-                                .filter(_ -> response.statusCode() == EnsembleCluster.OK))
+                        Optional.of(response.body()).filter(_ -> response.statusCode() == OK))
                 .exceptionally(_ -> Optional.empty())
                 .join();
     }

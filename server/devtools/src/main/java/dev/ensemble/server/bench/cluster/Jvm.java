@@ -1,5 +1,6 @@
 package dev.ensemble.server.bench.cluster;
 
+import dev.ensemble.server.testkit.Processes;
 import dev.ensemble.server.tool.Main;
 
 import java.io.File;
@@ -13,22 +14,15 @@ import java.util.stream.Stream;
 public final class Jvm {
     private Jvm() {}
 
-    /// Returns the path of a program of this JDK, such as `jcmd`.
-    public static String tool(String name) {
-        return Path.of(System.getProperty("java.home"), "bin", name).toString();
-    }
-
     /// Returns the command that runs a class with `jars` in front of this JVM's class path.
-    public static List<String> command(List<String> options, List<Path> jars, String mainClass) {
+    public static List<String> command(
+            List<String> options, List<Path> jars, String mainClass, String... arguments) {
         String classPath =
                 Stream.concat(
                                 jars.stream().map(Path::toString),
                                 Stream.of(System.getProperty("java.class.path")))
                         .collect(Collectors.joining(File.pathSeparator));
-        List<String> command = new ArrayList<>(List.of(tool("java")));
-        command.addAll(options);
-        command.addAll(List.of("-cp", classPath, mainClass));
-        return command;
+        return Processes.java(options, classPath, mainClass, arguments);
     }
 
     /// Returns the command `ensemble` without a launcher.

@@ -1,7 +1,8 @@
 package dev.ensemble.server.bench.cluster;
 
+import dev.ensemble.server.testkit.Processes;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,14 +98,6 @@ public final class ProcessUsage {
     }
 
     private static String jcmd(long pid, String command) throws IOException {
-        Process process =
-                new ProcessBuilder(Jvm.tool("jcmd"), Long.toString(pid), command)
-                        .redirectErrorStream(true)
-                        .start();
-        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.onExit().join().exitValue() != 0) {
-            throw new IOException("jcmd " + pid + " " + command + ": " + out);
-        }
-        return out;
+        return Processes.run(0, List.of(Processes.jdkTool("jcmd"), Long.toString(pid), command));
     }
 }

@@ -1,5 +1,7 @@
 package dev.ensemble.server.bench.cluster;
 
+import dev.ensemble.server.testkit.Directories;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -7,10 +9,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /// The temporary directories and the processes of one benchmark run. Closing it kills the processes
 /// and deletes the directories, and so does Ctrl-C.
@@ -88,7 +88,7 @@ public final class Testbed implements AutoCloseable {
     /// Returns one member that mirrors these servers, not started yet.
     public EnsembleCluster mirrorOf(ZooKeeperCluster servers) throws IOException {
         List<String> subcommand = new ArrayList<>(List.of("mirror", "start"));
-        subcommand.addAll(servers.mirrorSources());
+        subcommand.addAll(List.of(servers.mirrorSources()));
         subcommand.add("--config");
         return add(new EnsembleCluster("mirror", next("mirror"), 1, launcher, subcommand));
     }
@@ -132,18 +132,9 @@ public final class Testbed implements AutoCloseable {
             return;
         }
         try {
-            deleteAll(directory);
+            Directories.delete(directory);
         } catch (IOException | UncheckedIOException e) {
             System.err.println("cannot delete " + directory + ": " + e.getMessage());
-        }
-    }
-
-    /// Synchronized, because Ctrl-C may delete everything while a benchmark deletes a part.
-    static synchronized void deleteAll(Path root) throws IOException {
-        try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

@@ -16,28 +16,19 @@ public final class ZooKeeperCluster extends LocalCluster {
     }
 
     @Override
-    ProcessBuilder command(int id, Path configuration, List<String> jvmOptions) {
+    ProcessBuilder command(int id, List<String> jvmOptions) {
         List<String> options = new ArrayList<>(jvmOptions);
         options.add("-XX:+ExitOnOutOfMemoryError"); // zkServer.sh also kills the server on OOM.
-        var command =
-                new ProcessBuilder(
-                        Jvm.command(
-                                options,
-                                jars,
-                                "org.apache.zookeeper.server.quorum.QuorumPeerMain"));
-        command.command().add(configuration.toString());
-        return command;
+        return new ProcessBuilder(
+                Jvm.command(
+                        options,
+                        jars,
+                        "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+                        configFile(id).toString()));
     }
 
     @Override
     String settings(int id) {
         return "admin.enableServer=false\n";
-    }
-
-    /// Returns the servers as arguments of `ensemble mirror start`.
-    List<String> mirrorSources() {
-        return ids().stream()
-                .map(id -> "127.0.0.1:" + quorumPort(id) + ":" + clientPort(id))
-                .toList();
     }
 }

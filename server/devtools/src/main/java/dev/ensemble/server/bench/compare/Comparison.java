@@ -219,7 +219,7 @@ public final class Comparison {
         }
         if (wants(CompareRows.STOPS)) {
             endLeaders("leader killed", LocalCluster::kill, both);
-            endLeaders("leader stopped by SIGTERM", LocalCluster::stop, both);
+            endLeaders("leader stopped by SIGTERM", LocalCluster::terminate, both);
         }
     }
 

@@ -198,7 +198,7 @@ final class DistanceComparison {
     /// ZooKeeper has no leadership transfer. Its leader is stopped with SIGTERM.
     private static double moveLeader(LocalCluster servers) throws IOException {
         if (!(servers instanceof EnsembleCluster members)) {
-            return Comparison.endLeader(servers, LocalCluster::stop);
+            return Comparison.endLeader(servers, LocalCluster::terminate);
         }
         members.awaitReady();
         int leader = members.awaitLeader();

@@ -40,9 +40,9 @@ final class StartComparison {
             throws IOException {
         var target =
                 new BackupRestore.Target("bench", MemberLine.parse(ours.memberLine(1)), 1, null);
-        Path data = ours.dataDirectory(1).resolve("data");
+        Path data = ours.dataDir(1).resolve("data");
         var _ = BackupRestore.restore(data, data, tree, target, StoreOptions.DEFAULT, 0);
-        var _ = ZooKeeperExport.write(tree, theirs.dataDirectory(1), (_, _) -> {});
+        var _ = ZooKeeperExport.write(tree, theirs.dataDir(1), (_, _) -> {});
     }
 
     /// Returns the seconds until the server has answered a read of the last znode.

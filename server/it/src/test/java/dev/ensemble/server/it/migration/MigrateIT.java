@@ -7,12 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ensemble.server.it.MemberProcesses;
-import dev.ensemble.server.it.SteadyWriter;
 import dev.ensemble.server.it.SteadyWriters;
 import dev.ensemble.server.it.ZooKeeperJvm;
 import dev.ensemble.server.it.ZooKeeperProcesses;
 import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.FreePorts;
+import dev.ensemble.server.testkit.Processes;
+import dev.ensemble.server.testkit.SteadyWriter;
 import dev.ensemble.server.testkit.TestEffort;
 import dev.ensemble.server.tool.CommandRun;
 
@@ -114,13 +115,8 @@ final class MigrateIT {
                                 "clientPort=" + servers.clientPort(1),
                                 "clientPort=" + FreePorts.take()));
         Path log = directory.resolve("other-port.log");
-        Process server =
-                new ProcessBuilder(
-                                ZooKeeperJvm.command(
-                                        List.of(), ZooKeeperJvm.MAIN, other.toString()))
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
+        List<String> command = ZooKeeperJvm.command(List.of(), ZooKeeperJvm.MAIN, other.toString());
+        Process server = Processes.start(new ProcessBuilder(command), log);
         try {
             Await.until("ZooKeeper's exit", () -> !server.isAlive(), 120, () -> "");
             assertTrue(
@@ -205,14 +201,8 @@ final class MigrateIT {
             assertNotEquals(0, servers.exitCode(first), "a stopped server must not start again");
 
             for (int id : servers.ids()) {
-                assertEquals(
-                        0,
-                        new ProcessBuilder(
-                                        MemberProcesses.command(
-                                                "migrate", config(id).toString(), "--back"))
-                                .inheritIO()
-                                .start()
-                                .waitFor());
+                Processes.run(
+                        0, MemberProcesses.command("migrate", config(id).toString(), "--back"));
             }
             servers.start(first);
             servers.awaitAllSynced();

@@ -12,8 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.it.MemberProcesses;
-import dev.ensemble.server.it.SteadyWriter;
+import dev.ensemble.server.it.SteadyWriters;
 import dev.ensemble.server.it.ZooKeeperProcesses;
+import dev.ensemble.server.testkit.SteadyWriter;
 import dev.ensemble.server.testkit.TestClients;
 
 import org.apache.zookeeper.CreateMode;
@@ -227,7 +228,7 @@ final class MirrorClientsIT {
     }
 
     private static SteadyWriter writer(String servers, String path) throws Exception {
-        return new SteadyWriter(servers, path, SteadyWriter.SHORT_PAUSE_MILLIS);
+        return SteadyWriters.start(servers, path, SteadyWriter.SHORT_PAUSE_MILLIS);
     }
 
     private static void awaitWrites(MemberProcesses mirror, List<SteadyWriter> writers)
@@ -290,10 +291,10 @@ final class MirrorClientsIT {
             awaitMirroring(mirror);
             // Together the four write as often as the only client of the other tests.
             int pauseMillis = 4 * SteadyWriter.SHORT_PAUSE_MILLIS;
-            writers.add(new SteadyWriter(mirror.connectString(), "/mirror", pauseMillis));
+            writers.add(SteadyWriters.start(mirror.connectString(), "/mirror", pauseMillis));
             for (int id : servers.ids()) {
                 String both = "127.0.0.1:" + servers.clientPort(id) + "," + mirror.connectString();
-                writers.add(new SteadyWriter(both, "/" + id, pauseMillis));
+                writers.add(SteadyWriters.start(both, "/" + id, pauseMillis));
             }
             awaitWrites(mirror, writers);
             mirror.start(2);

@@ -5,10 +5,10 @@ import static dev.ensemble.server.testkit.TestClients.retried;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.ensemble.server.it.SteadyWriter;
 import dev.ensemble.server.it.SteadyWriters;
 import dev.ensemble.server.it.ZooKeeperProcesses;
 import dev.ensemble.server.mirror.CutStep;
+import dev.ensemble.server.testkit.SteadyWriter;
 import dev.ensemble.server.testkit.TestEffort;
 
 import org.apache.zookeeper.ZooKeeper;
@@ -167,7 +167,7 @@ final class MirrorCutKillIT {
 
     /// Returns the status of the last request. On a busy machine the leader may step down before
     /// that.
-    private int stopServersAndCut(MirrorProcess mirror, int leader) throws InterruptedException {
+    private int stopServersAndCut(MirrorProcess mirror, int leader) throws IOException {
         int status = 0;
         for (int id : servers.ids()) {
             if (id != leader) {

@@ -14,10 +14,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.it.MemberProcesses;
-import dev.ensemble.server.it.SteadyWriter;
 import dev.ensemble.server.it.ZooKeeperProcesses;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.SteadyWriter;
 import dev.ensemble.server.testkit.TestEffort;
 import dev.ensemble.server.tool.CommandRun;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataWriter;

@@ -9,12 +9,12 @@ import ch.qos.logback.core.AppenderBase;
 import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.it.ZooKeeperProcesses;
 import dev.ensemble.server.mirror.CutStep;
+import dev.ensemble.server.testkit.LocalEnsemble;
 import dev.ensemble.server.tool.Main;
 
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import java.util.List;
 /// kill itself, or another process.
 final class MirrorProcess implements AutoCloseable {
     /// Status of a request that the mirror did not answer, since it has exited.
-    static final int ENDED = 0;
+    static final int ENDED = LocalEnsemble.NO_RESPONSE;
 
     static final int DONE = 200;
     private static final int NOT_FOUND = 404;
@@ -100,7 +100,7 @@ final class MirrorProcess implements AutoCloseable {
         members.startProgram(ID, Program.class, servers.mirrorSources());
     }
 
-    void kill() throws InterruptedException {
+    void kill() {
         members.kill(ID);
     }
 
@@ -118,21 +118,13 @@ final class MirrorProcess implements AutoCloseable {
         return Files.exists(killFile(members.configFile(ID)));
     }
 
-    void assertKilled() throws InterruptedException {
+    void assertKilled() {
         assertEquals(KILLED, members.exitCode(ID));
     }
 
     /// Waits until clients are served, by the mirror or by the member that it has become.
     void awaitReady() throws InterruptedException {
-        members.await(
-                "mirror",
-                () -> {
-                    try {
-                        return members.get(ID, "/readyz").statusCode() == DONE;
-                    } catch (IOException _) {
-                        return false;
-                    }
-                });
+        members.await("mirror", () -> members.isReady(ID));
     }
 
     /// Returns whether the cutover is done.
@@ -143,19 +135,8 @@ final class MirrorProcess implements AutoCloseable {
     /// Returns the status of the response, or [#ENDED].
     ///
     /// @param parameters such as `?whenStopped=20`
-    int cut(String parameters) throws InterruptedException {
-        try {
-            String token = Files.readString(members.tokenFile(ID)).strip();
-            return members.send(
-                            ID,
-                            "/v1/mirror:cut" + parameters,
-                            HttpRequest.newBuilder()
-                                    .POST(HttpRequest.BodyPublishers.noBody())
-                                    .header("Authorization", "Bearer " + token))
-                    .statusCode();
-        } catch (IOException _) {
-            return ENDED;
-        }
+    int cut(String parameters) throws IOException {
+        return members.post(ID, "/v1/mirror:cut" + parameters, "");
     }
 
     /// Returns the connect string for clients of the mirror.
@@ -165,7 +146,7 @@ final class MirrorProcess implements AutoCloseable {
 
     /// Returns the connect string for clients of a ZooKeeper server that also know the mirror.
     String withServer(int id) {
-        return "127.0.0.1:" + servers.clientPort(id) + "," + address();
+        return servers.address(id) + "," + address();
     }
 
     @Override
