@@ -63,7 +63,7 @@ typedef Epoch {
     byte initial;    /* length of the initial history */
     short proposed;  /* the leader's log in memory */
     byte acked[3];   /* 0 before the ack of NewLeader, then 1 + the acked length */
-    bool isHandedOver
+    bool isTransferred
 }
 
 Member member[3];
@@ -206,7 +206,7 @@ inline tryFinishDiscovery() {
         CHECK(B1, EPOCH.leader == NOBODY);
         EPOCH.leader = m; EPOCH.proposed = ME.log; EPOCH.initial = LENGTH(ME.log);
         ME.role = PREPARING; ME.current = ME.accepted; forgetDamage(); ack();
-        /* After a hand-over a promise may count as the ack of NewLeader. */
+        /* After a transfer a promise may count as the ack of NewLeader. */
         for (i : 0 .. 2) {
             EPOCH.acked[i] = (HAS_INITIAL_HISTORY -> 1 + EPOCH.initial : EPOCH.acked[i])
         }
@@ -350,9 +350,9 @@ inline transfer() {
 #ifndef MISTAKE_HAND_OVER_BEFORE_ALL_IS_COMMITTED
             IS_PREFIX(EPOCH.proposed, committed) &&
 #endif
-            true -> EPOCH.isHandedOver = true; become(FOLLOWING) }
+            true -> EPOCH.isTransferred = true; become(FOLLOWING) }
     /* The early current epoch, which the old leader takes too. */
-    :: ME.role == FOLLOWING && EPOCH.isHandedOver &&
+    :: ME.role == FOLLOWING && EPOCH.isTransferred &&
 #ifndef MISTAKE_CURRENT_EPOCH_WITHOUT_THE_LOG
             ME.log == EPOCH.proposed &&
 #endif

@@ -43,7 +43,7 @@ public sealed interface Output {
     /// Everything that was committed when the leader got this sync has been published here.
     record Synced(long connection, long number) implements Output {}
 
-    /// Answer to an admin request, such as [Input.HandOver].
+    /// Answer to an admin request, such as [Input.TransferLeadership].
     record AdminAnswered(long adminRequestId, AdminAnswer answer) implements Output {}
 
     /// Close a client connection.

@@ -184,7 +184,7 @@ final class CheckpointerTest {
     private static Disk withFailingMakeDirectory(Disk disk, AtomicBoolean isFailing) {
         InvocationHandler handler =
                 (_, method, arguments) -> {
-                    if (isFailing.get() && method.getName().equals("makeFolder")) {
+                    if (isFailing.get() && method.getName().equals("makeDirectory")) {
                         throw new IOException("Input/output error");
                     }
                     try {

@@ -158,7 +158,7 @@ final class DiskCloneTest {
 
     /// Returns a disk that simulates a kill before a change, once the shared count is used up.
     private static Disk killedAfter(Disk disk, AtomicInteger changes) {
-        Set<String> changing = Set.of("makeFolder", "rename");
+        Set<String> changing = Set.of("makeDirectory", "rename");
         return (Disk)
                 Proxy.newProxyInstance(
                         Disk.class.getClassLoader(),

@@ -42,7 +42,7 @@ public final class SlowDiskMember {
                         case "isInMemory" -> {
                             return false; // Otherwise the member loop writes the log itself.
                         }
-                        case "force", "syncFolder" -> awaitSync();
+                        case "force", "syncDirectory" -> awaitSync();
                         default -> {}
                     }
                     try {

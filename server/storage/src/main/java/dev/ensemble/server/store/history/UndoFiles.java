@@ -155,7 +155,7 @@ public final class UndoFiles {
     /// Reads one of [#paths] from the device.
     ///
     /// @param pace called with the size of each read in bytes
-    /// @throws dev.ensemble.server.store.disk.DamagedException if the file is corrupt
+    /// @throws dev.ensemble.server.store.disk.CorruptDataException if the file is corrupt
     public void verify(String path, LongConsumer pace) throws IOException {
         disk.evictFromCache(path);
         try (Disk.File file = disk.open(path)) {
