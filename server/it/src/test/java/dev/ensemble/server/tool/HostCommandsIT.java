@@ -55,7 +55,7 @@ final class HostCommandsIT {
                 .putAll(Map.of("ENSEMBLE_LOG_FORMAT", "json", "KAFKA_HEAP_OPTS", "-Xmx77m"));
         Process server = Processes.start(serve, log);
         try {
-            Await.until("role", () -> CommandRun.of("status", config).code() == 0, 300, () -> "");
+            Await.until("role", () -> CommandRun.of("status", config).code() == 0);
             assertEquals(
                     new CommandRun(0, "Mode: standalone\n"),
                     CommandRun.of("status", "127.0.0.1:" + port));

@@ -143,8 +143,7 @@ final class MirrorAdminTest {
                                                 "127.0.0.1",
                                                 leader.quorumPort(),
                                                 leader.clientPort())))) {
-            Await.until(
-                    "mirror", () -> mirror.follower().progress().reason() == null, 60, () -> "");
+            Await.until("mirror", () -> mirror.follower().progress().reason() == null);
             try (var socket = new Socket(InetAddress.getLoopbackAddress(), mirror.adminPort())) {
                 socket.getOutputStream()
                         .write(
@@ -172,9 +171,7 @@ final class MirrorAdminTest {
                     } catch (Exception e) {
                         throw new AssertionError(e);
                     }
-                },
-                60,
-                () -> "");
+                });
     }
 
     @Test

@@ -65,7 +65,7 @@ final class AdminTestServer implements AutoCloseable {
                         + "\n");
         node = ServerNode.start(Config.load(file, OptionalInt.empty()));
         // Commands use the member's status, which may lag behind a client's connection.
-        Await.until("status that says serving", this::serves, 300, () -> "");
+        Await.until("status that says serving", this::serves);
     }
 
     private boolean serves() {

@@ -83,9 +83,7 @@ final class DisconnectingRoutesTest {
                 ZooKeeper second = server.connect()) {
             Await.until(
                     "idle sessions",
-                    () -> drain().count(Long.MAX_VALUE).toCompletableFuture().join().idle() == 2,
-                    300,
-                    () -> "");
+                    () -> drain().count(Long.MAX_VALUE).toCompletableFuture().join().idle() == 2);
             assertEquals(0, releaseResumed());
             assertEquals(401, post("/commands/shed", null, "{\"percentage\": 50}").statusCode());
             assertEquals(0, shed("shed_connections", 0).get("connections_shed"));
@@ -94,15 +92,11 @@ final class DisconnectingRoutesTest {
             assertEquals(50, reply.get("percentage_requested"));
             assertEquals("shed_connections", reply.get("command"));
             Await.until(
-                    "resumed session",
-                    () -> count(ClientCounter.CONNECTION_REVALIDATE_COUNT) > 0,
-                    300,
-                    () -> "");
+                    "resumed session", () -> count(ClientCounter.CONNECTION_REVALIDATE_COUNT) > 0);
             TestClients.retried(() -> first.exists("/", false));
             TestClients.retried(() -> second.exists("/", false));
             assertEquals(1, count(ClientCounter.CONNECTIONS_SHED));
-            Await.until(
-                    "release of the resumed session", () -> releaseResumed() == 1, 300, () -> "");
+            Await.until("release of the resumed session", () -> releaseResumed() == 1);
         }
     }
 

@@ -11,6 +11,7 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.Pause;
 
 import org.apache.zookeeper.CreateMode;
@@ -53,7 +54,7 @@ final class LimitBehaviorTest {
             }
             assertEquals(0, first.ask(1, new Request.Exists("/", false)).err());
             second.close();
-            ZooKeeperClients.await("there is room again", () -> canConnect(server));
+            Await.until("there is room again", () -> canConnect(server));
         }
     }
 

@@ -11,6 +11,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.wire.Handshake;
 
 import org.apache.zookeeper.KeeperException;
@@ -147,7 +148,7 @@ final class LocalSessionBehaviorTest {
             for (int id = 1; id <= VotersAndObserver.OBSERVER; id++) {
                 trio.start(id);
             }
-            ZooKeeperClients.await(
+            Await.until(
                     "the session is taken over",
                     () -> {
                         try (RawClient raw = trio.raw(2)) {
@@ -175,7 +176,7 @@ final class LocalSessionBehaviorTest {
             zk.close();
             trio.stop(2);
             trio.stop(3);
-            ZooKeeperClients.await("isro says so", () -> trio.ask(1, "isro").equals("ro"));
+            Await.until("isro says so", () -> trio.ask(1, "isro").equals("ro"));
             assertTrue(trio.ask(1, "srvr").contains("\nMode: read-only\n"));
             assertTrue(trio.ask(1, "mntr").contains("\nzk_server_state\tread-only\n"));
             assertFalse(trio.ask(1, "conf").contains("membership"));

@@ -17,6 +17,7 @@ import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
+import dev.ensemble.server.testkit.Await;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
@@ -199,7 +200,7 @@ final class QuotaBehaviorTest {
         make(zk, top + "/a/b/c");
         make(zk, top + "/unused", CreateMode.CONTAINER);
         zk.delete(top + "/a/b/c", -1);
-        ZooKeeperClients.await("the containers are gone", () -> !exists(zk, top + "/a"));
+        Await.until("the containers are gone", () -> !exists(zk, top + "/a"));
         assertTrue(exists(zk, top + "/unused"), "b219");
     }
 
@@ -212,11 +213,11 @@ final class QuotaBehaviorTest {
         ttl(top + "/long", 1_000_000);
         ttl(top + "/used", 500);
         make(zk, top + "/used/child");
-        ZooKeeperClients.await("the node is gone", () -> !exists(zk, top + "/a"));
+        Await.until("the node is gone", () -> !exists(zk, top + "/a"));
         assertTrue(exists(zk, top + "/long"));
         assertTrue(exists(zk, top + "/used"));
         zk.delete(top + "/used/child", -1);
-        ZooKeeperClients.await("the other is gone", () -> !exists(zk, top + "/used"));
+        Await.until("the other is gone", () -> !exists(zk, top + "/used"));
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.node.ServerNode;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.FreePorts;
 import dev.ensemble.server.testkit.Reconfigs;
 
@@ -146,7 +147,7 @@ final class ReconfigBehaviorTest {
         ZooKeeperAdmin admin = admin(clientPort(1));
         start(2, line(1), line(2));
         start(3, line(1), line(3));
-        ZooKeeperClients.await(
+        Await.until(
                 "an asynchronous change",
                 () -> {
                     var answer = new CompletableFuture<String>();
@@ -173,7 +174,7 @@ final class ReconfigBehaviorTest {
         ZooKeeper zk = follower.client();
         String path = ZooKeeperClients.make(zk, "/a");
         assertEquals(line(1) + "\n" + line(2), members(Reconfigs.change(admin, null, "3")));
-        ZooKeeperClients.await("the client of who left goes elsewhere", () -> follower.isAt(1, 2));
+        Await.until("the client of who left goes elsewhere", () -> follower.isAt(1, 2));
         assertEquals("/a", path);
         stop(3);
         write(zk, "/a2");
@@ -186,7 +187,7 @@ final class ReconfigBehaviorTest {
 
         assertEquals(line(1), members(Reconfigs.change(admin, null, "2")));
         stop(2);
-        ZooKeeperClients.await("the client is at the last one", () -> follower.isAt(1));
+        Await.until("the client is at the last one", () -> follower.isAt(1));
         write(zk, "/b");
         assertEquals(
                 Code.BADARGUMENTS,
@@ -196,7 +197,7 @@ final class ReconfigBehaviorTest {
     /// Retries a write after a connection loss, which can recur while the client moves to another
     /// member.
     private static void write(ZooKeeper zk, String path) throws Exception {
-        ZooKeeperClients.await(
+        Await.until(
                 "a write of " + path,
                 () -> {
                     Code code =
@@ -265,10 +266,10 @@ final class ReconfigBehaviorTest {
         assertTrue(moved.contains(line(3, 2, "0.0.0.0:") + "\n"), moved);
         // Only Linux has a second loopback address.
         String anyAddress = OS.LINUX.isCurrentOs() ? "127.0.0.2" : "127.0.0.1";
-        ZooKeeperClients.await("other ports", () -> listens(anyAddress, ports[7]));
-        ZooKeeperClients.await("other ports", () -> listens("127.0.0.1", ports[6]));
-        ZooKeeperClients.await("not the old one", () -> !listens("127.0.0.1", ports[5]));
-        ZooKeeperClients.await("not the old one", () -> !listens("127.0.0.1", ports[4]));
+        Await.until("other ports", () -> listens(anyAddress, ports[7]));
+        Await.until("other ports", () -> listens("127.0.0.1", ports[6]));
+        Await.until("not the old one", () -> !listens("127.0.0.1", ports[5]));
+        Await.until("not the old one", () -> !listens("127.0.0.1", ports[4]));
         assertEquals("/a", ZooKeeperClients.make(old, "/a"));
         assertEquals("/b", ZooKeeperClients.make(admin(ports[7]), "/b"));
 
@@ -283,12 +284,12 @@ final class ReconfigBehaviorTest {
 
         try (var taken = new ServerSocket(ports[9], 1, InetAddress.getLoopbackAddress())) {
             Reconfigs.change(admin, line(3, 4, "127.0.0.1:"), null);
-            ZooKeeperClients.await("the free one of the two", () -> listens("127.0.0.1", ports[8]));
+            Await.until("the free one of the two", () -> listens("127.0.0.1", ports[8]));
             assertEquals("/d", ZooKeeperClients.make(admin(ports[7]), "/d"));
             assertEquals(ports[9], taken.getLocalPort());
         }
         Reconfigs.change(admin, line(3, 0, "127.0.0.1:"), null);
-        ZooKeeperClients.await("the first port again", () -> listens("127.0.0.1", clientPort(3)));
+        Await.until("the first port again", () -> listens("127.0.0.1", clientPort(3)));
         assertEquals("/e", ZooKeeperClients.make(admin(clientPort(3)), "/e"));
     }
 }

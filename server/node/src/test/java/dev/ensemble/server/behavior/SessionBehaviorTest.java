@@ -16,6 +16,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.wire.Handshake;
 
 import org.apache.zookeeper.CreateMode;
@@ -122,7 +123,7 @@ final class SessionBehaviorTest {
             opened = raw.connect(0, new byte[16], 1000);
             assertEquals(0, raw.ask(1, ephemeral(path)).err());
         }
-        ZooKeeperClients.await("the ephemeral is gone", () -> !exists(zk, path));
+        Await.until("the ephemeral is gone", () -> !exists(zk, path));
         try (RawClient raw = server.raw()) {
             assertEquals(0, raw.connect(opened.session(), opened.password(), 1000).session());
         }

@@ -3,6 +3,7 @@ package dev.ensemble.server.behavior;
 import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.node.ServerNode;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.EmbeddedZooKeeper;
 
 import org.apache.zookeeper.ZooKeeper;
@@ -86,7 +87,7 @@ final class TestedServer implements AutoCloseable {
                         + String.join("\n", lines)
                         + "\n");
         ours = ServerNode.start(Config.load(file, OptionalInt.empty()));
-        ZooKeeperClients.await("it serves", this::isServing);
+        Await.until("it serves", this::isServing);
     }
 
     private boolean isServing() throws IOException {

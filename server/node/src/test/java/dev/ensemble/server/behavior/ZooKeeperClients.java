@@ -24,12 +24,6 @@ final class ZooKeeperClients {
         Object run() throws KeeperException, InterruptedException;
     }
 
-    /// A condition that becomes true after some time.
-    @FunctionalInterface
-    interface Condition {
-        boolean holds() throws Exception;
-    }
-
     static ZooKeeper connect(String address, int timeoutMillis, Events events) throws Exception {
         return connect(address, timeoutMillis, events, false);
     }
@@ -89,15 +83,6 @@ final class ZooKeeperClients {
         var done = new CountDownLatch(1);
         client.sync("/", (_, _, _) -> done.countDown(), null);
         assertTrue(done.await(300, TimeUnit.SECONDS), "no answer to a sync");
-    }
-
-    static void await(String what, Condition condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
-        var pause = new CountDownLatch(1);
-        while (!condition.holds()) {
-            assertTrue(System.nanoTime() < end, "never: " + what);
-            var _ = pause.await(20, TimeUnit.MILLISECONDS);
-        }
     }
 
     static BooleanSupplier closed(ZooKeeper client) {

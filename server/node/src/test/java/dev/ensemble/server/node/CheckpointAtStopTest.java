@@ -58,9 +58,7 @@ final class CheckpointAtStopTest {
                     "status with the last write",
                     () ->
                             requireNonNull(node.statusSource().latest()).usage().tree().zxid()
-                                    >= written,
-                    300,
-                    () -> "");
+                                    >= written);
         }
         Path data = directory.resolve("data");
         try (Store store = Store.open(data, data, 1, HashKey.KNOWN, StoreOptions.DEFAULT, null)) {

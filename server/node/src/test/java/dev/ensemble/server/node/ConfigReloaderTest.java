@@ -9,6 +9,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.TestClients;
 
 import org.apache.zookeeper.CreateMode;
@@ -34,8 +35,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /// A server whose configuration file is in a mounted ConfigMap: a symlink to a directory that is
 /// replaced.
@@ -80,19 +79,21 @@ final class ConfigReloaderTest {
         Path file = mount("tickTime=500\n4lw.commands.whitelist=srvr\n");
         try (ServerNode node = ServerNode.start(Config.load(file, OptionalInt.empty()))) {
             String first = hash();
-            await(() -> first.equals(status(node).get("configHash")));
+            Await.until("reload", () -> first.equals(status(node).get("configHash")));
             assertTrue(word(node, "ruok").contains("not in the whitelist"));
-            await(() -> "{waiting=[], refused=null}".equals("" + status(node).get("file")));
+            Await.until(
+                    "reload",
+                    () -> "{waiting=[], refused=null}".equals("" + status(node).get("file")));
 
             mount("tickTime=500\n4lw.commands.whitelist=ruok\nmaxSessionTimeout=77777\n");
             String second = hash();
             assertNotEquals(first, second);
-            await(() -> second.equals(status(node).get("configHash")));
+            Await.until("reload", () -> second.equals(status(node).get("configHash")));
             assertEquals("imok", word(node, "ruok"));
             assertEquals(77_777, command(node, "configuration").get("max_session_timeout"));
 
             mount("tickTime=600\n4lw.commands.whitelist=ruok\nmaxSessionTimeout=88888\n");
-            await(() -> file(node, "waiting").equals(List.of("tickTime")));
+            Await.until("reload", () -> file(node, "waiting").equals(List.of("tickTime")));
             assertEquals(88_888, command(node, "configuration").get("max_session_timeout"));
             assertEquals(500, command(node, "configuration").get("tick_time"));
             assertNotEquals(hash(), status(node).get("configHash"));
@@ -101,8 +102,11 @@ final class ConfigReloaderTest {
                     warnings.contains("only after a restart of this member: tickTime"), warnings);
 
             mount("tickTime=500\nmaxSessionTimeout=many\n");
-            await(() ->
-                    status(node).get("file") instanceof Map<?, ?> is && is.get("refused") != null);
+            Await.until(
+                    "reload",
+                    () ->
+                            status(node).get("file") instanceof Map<?, ?> is
+                                    && is.get("refused") != null);
             assertEquals(
                     "maxSessionTimeout=many is invalid: it must be an integer of" + " at least -1",
                     file(node, "refused"));
@@ -110,11 +114,13 @@ final class ConfigReloaderTest {
             assertEquals("imok", word(node, "ruok"), "nothing of it is in force");
 
             Files.delete(directory.resolve("..data"));
-            await(() -> ("" + file(node, "refused")).contains("cannot be read"));
+            Await.until("reload", () -> ("" + file(node, "refused")).contains("cannot be read"));
 
             mount("tickTime=500\n4lw.commands.whitelist=srvr\n");
-            await(() -> first.equals(status(node).get("configHash")));
-            await(() -> "{waiting=[], refused=null}".equals("" + status(node).get("file")));
+            Await.until("reload", () -> first.equals(status(node).get("configHash")));
+            Await.until(
+                    "reload",
+                    () -> "{waiting=[], refused=null}".equals("" + status(node).get("file")));
             assertFalse(("" + status(node).get("warnings")).contains("changed"));
             assertTrue(word(node, "ruok").contains("not in the whitelist"));
         }
@@ -128,9 +134,9 @@ final class ConfigReloaderTest {
             // The first connection got a reply, so it was counted before the next one opens,
             // possibly on another thread.
             assertTrue(first.getState().isConnected());
-            await(() -> word(node, "srvr").isEmpty());
+            Await.until("reload", () -> word(node, "srvr").isEmpty());
             mount("maxClientCnxns=2\n");
-            await(() -> word(node, "srvr").contains("Mode: standalone"));
+            Await.until("reload", () -> word(node, "srvr").contains("Mode: standalone"));
         }
     }
 
@@ -147,7 +153,7 @@ final class ConfigReloaderTest {
                                 + digest
                                 + "\n");
         try (ServerNode node = ServerNode.start(Config.load(file, OptionalInt.empty()))) {
-            await(() -> status(node).get("superUser") != null);
+            Await.until("reload", () -> status(node).get("superUser") != null);
             assertEquals(
                     "{known=false, problem=" + digest + " or " + password + " is missing or empty}",
                     "" + status(node).get("superUser"));
@@ -157,22 +163,24 @@ final class ConfigReloaderTest {
             }
             assertFalse(reads(node, "super:one"));
             Files.writeString(password, "one\n");
-            await(() -> reads(node, "super:one"));
+            Await.until("reload", () -> reads(node, "super:one"));
             assertEquals("{known=true, problem=null}", "" + status(node).get("superUser"));
             assertFalse(reads(node, "super:two"));
 
             Files.writeString(digest, "no digest");
-            await(() -> ("" + status(node).get("superUser")).contains("problem=" + digest));
+            Await.until(
+                    "reload",
+                    () -> ("" + status(node).get("superUser")).contains("problem=" + digest));
             assertFalse(("" + status(node)).contains("no digest"), "it may be a secret");
             assertTrue(reads(node, "super:one"), "what was there before counts");
 
             Files.writeString(digest, DigestAuthenticationProvider.generateDigest("boss:three"));
             Files.writeString(password, "two");
-            await(() -> reads(node, "super:two") && reads(node, "boss:three"));
+            Await.until("reload", () -> reads(node, "super:two") && reads(node, "boss:three"));
             assertFalse(reads(node, "super:one"));
             Files.delete(password);
             Files.delete(digest);
-            await(() -> !reads(node, "super:two") && !reads(node, "boss:three"));
+            Await.until("reload", () -> !reads(node, "super:two") && !reads(node, "boss:three"));
         }
     }
 
@@ -194,20 +202,6 @@ final class ConfigReloaderTest {
     private Object file(ServerNode node, String key) throws IOException, InterruptedException {
         Object found = status(node).get("file") instanceof Map<?, ?> is ? is.get(key) : null;
         return found == null ? "nothing" : found;
-    }
-
-    private interface Condition {
-        boolean holds() throws Exception;
-    }
-
-    private static void await(Condition condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
-        // Only a pause between polls: the latch is never counted down.
-        var pause = new CountDownLatch(1);
-        while (!condition.holds()) {
-            assertTrue(System.nanoTime() < deadline, "it does not come true");
-            assertFalse(pause.await(50, TimeUnit.MILLISECONDS));
-        }
     }
 
     private Map<String, Object> status(ServerNode node) throws IOException, InterruptedException {

@@ -22,7 +22,6 @@ import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.status.RunningParts;
 import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.testkit.Await;
-import dev.ensemble.server.testkit.Pause;
 import dev.ensemble.server.testkit.Repository;
 import dev.ensemble.server.testkit.TestClients;
 
@@ -204,7 +203,7 @@ final class ServerNodeTest {
         String full = "disk.lowWaterMegabytes=" + Integer.MAX_VALUE + "\n";
         try (ServerNode node = ServerNode.start(config(PROMETHEUS + full));
                 ZooKeeper client = connect(node)) {
-            waitFor(() -> page(node).contains("\ndisk_growth_refused 1\n"));
+            Await.until("updated metrics", () -> page(node).contains("\ndisk_growth_refused 1\n"));
             assertThrows(
                     KeeperException.QuotaExceededException.class,
                     () ->
@@ -242,7 +241,7 @@ final class ServerNodeTest {
                         .toList();
         assertTrue(used.size() > 5, used::toString);
         try (ServerNode node = ServerNode.start(config(PROMETHEUS))) {
-            waitFor(() -> page(node).contains("\nleader_uptime "));
+            Await.until("updated metrics", () -> page(node).contains("\nleader_uptime "));
             Set<String> exported =
                     page(node).lines().map(line -> line.split("[ {]", 2)[0]).collect(toSet());
             assertEquals(
@@ -252,19 +251,6 @@ final class ServerNodeTest {
 
     private String page(ServerNode node) throws IOException, InterruptedException {
         return get(node.ports().metrics(), "/metrics").body();
-    }
-
-    private interface Condition {
-        boolean holds() throws Exception;
-    }
-
-    /// Waits, since the peer thread publishes a new status only several times a second.
-    private static void waitFor(Condition condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
-        while (!condition.holds()) {
-            assertTrue(System.nanoTime() < deadline, "it does not come true");
-            Pause.millis(20);
-        }
     }
 
     @Test

@@ -108,9 +108,7 @@ final class StartConflictsTest {
                             start.isDone()
                                     || Stream.of(starting.getStackTrace())
                                             .anyMatch(each ->
-                                                    each.getMethodName().equals("awaitFree")),
-                    120,
-                    () -> "");
+                                                    each.getMethodName().equals("awaitFree")));
         }
 
         start.get().close();
@@ -272,7 +270,7 @@ final class StartConflictsTest {
         int port = FreePorts.take();
         try (var node = ServerNode.start(twoNetworks(FreePorts.FOREIGN_HOST, "127.0.0.1", port))) {
             new Socket(InetAddress.getLoopbackAddress(), port).close();
-            Await.until("status", () -> node.statusSource().latest() != null, 60, () -> "");
+            Await.until("status", () -> node.statusSource().latest() != null);
             String warnings =
                     ""
                             + node.statusSource()

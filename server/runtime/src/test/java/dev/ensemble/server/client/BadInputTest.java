@@ -8,7 +8,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -227,9 +227,7 @@ final class BadInputTest {
     }
 
     private RawClient awaitRoom() throws IOException {
-        while (served.server.stats().connections() > 1) {
-            Pause.millis(1);
-        }
+        Await.until(() -> served.server.stats().connections() <= 1);
         return served.client();
     }
 

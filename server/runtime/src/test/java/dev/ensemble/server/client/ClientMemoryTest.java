@@ -16,7 +16,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.wire.ClientCodec;
 import dev.ensemble.server.wire.ReplySizes;
 
@@ -327,13 +327,10 @@ final class ClientMemoryTest {
                 RawClient healthy = served.connected()) {
             // A frame that never completes takes most of the direct memory.
             greedy.send(ByteBuffer.allocate(100).putInt(1_000_000).array());
-            while (served.server.budget().clientsDirect().usedBytes() < 1_000_000) {
-                Pause.millis(1);
-            }
+            Await.until(() -> served.server.budget().clientsDirect().usedBytes() >= 1_000_000);
             healthy.send(1, new Request.SetData("/", new byte[900_000], -1));
-            while (served.server.stats().counters().getOrDefault(CLIENT_MEMORY_PAUSES, 0L) == 0) {
-                Pause.millis(1);
-            }
+            Await.until(() ->
+                    served.server.stats().counters().getOrDefault(CLIENT_MEMORY_PAUSES, 0L) != 0);
             served.skipTime(PAST_GRACE_MILLIS);
             assertEquals(0, healthy.header().err());
             assertTrue(greedy.isClosedByServer());

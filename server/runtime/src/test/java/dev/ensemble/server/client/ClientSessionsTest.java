@@ -15,6 +15,7 @@ import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
 import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.Pause;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.wire.ClientCodec;
@@ -218,9 +219,7 @@ final class ClientSessionsTest {
                             new Request.GetData("/", false),
                             new Request.Sync("/")));
             client.send(ClientCodec.PING_XID, new Request.Ping());
-            while (served.server.stats().outstanding() < 4) {
-                Pause.millis(1);
-            }
+            Await.until(() -> served.server.stats().outstanding() >= 4);
             long since = System.nanoTime();
             while (System.nanoTime() - since < 5_000_000) {
                 Pause.millis(5);
@@ -373,14 +372,10 @@ final class ClientSessionsTest {
                 RawClient silent = served.client()) {
             long session = client.connect().session();
             long other = silent.connect().session();
-            while (!served.member.isTouched(session) || !served.member.isTouched(other)) {
-                Pause.millis(1);
-            }
+            Await.until(() -> served.member.isTouched(session) && served.member.isTouched(other));
             served.member.forgetTouches();
             client.ask(1, PING);
-            while (!served.member.isTouched(session)) {
-                Pause.millis(1);
-            }
+            Await.until(() -> served.member.isTouched(session));
             assertEquals(false, served.member.isTouched(other));
         }
     }

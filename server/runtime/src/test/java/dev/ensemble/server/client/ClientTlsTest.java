@@ -20,7 +20,7 @@ import dev.ensemble.server.memory.MemoryShare;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.tls.ClientAuth;
 import dev.ensemble.server.tls.TestCa;
 import dev.ensemble.server.tls.Tls;
@@ -72,7 +72,6 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -408,9 +407,7 @@ final class ClientTlsTest {
         Tls tls = Tls.load(withHandshakes(1));
         int port = listen(tls, false);
         try (var silent = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            while (tls.handshakes() == 0) {
-                Pause.millis(1);
-            }
+            Await.until(() -> tls.handshakes() != 0);
             try (var second = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 second.setSoTimeout(60_000);
                 assertEquals(-1, second.getInputStream().read());
@@ -419,9 +416,7 @@ final class ClientTlsTest {
             assertTrue(silent.isConnected());
             client(served.address.getPort(), new ZKClientConfig());
         }
-        while (tls.handshakes() > 0) {
-            Pause.millis(1);
-        }
+        Await.until(() -> tls.handshakes() == 0);
         SSLSocket socket = socket(port, true);
         assertEquals("imok", ask(socket, "ruok"));
         assertEquals("TLSv1.2", socket.getSession().getProtocol());
@@ -446,9 +441,7 @@ final class ClientTlsTest {
             assertEquals(0, tls.handshakes());
             assertEquals(0, tls.rejectedHandshakes());
         }
-        while (served.server.stats().connections() > 0) {
-            Pause.millis(1);
-        }
+        Await.until(() -> served.server.stats().connections() == 0);
         assertEquals("imok", ask(socket(port, true), "ruok"));
     }
 
@@ -462,9 +455,7 @@ final class ClientTlsTest {
                 probe.setSoLinger(true, 0);
             }
         }
-        while (tls.handshakes() > 0) {
-            Pause.millis(1);
-        }
+        Await.until(() -> tls.handshakes() == 0);
         assertEquals("imok", ask(socket(port, true), "ruok"));
     }
 
@@ -488,9 +479,7 @@ final class ClientTlsTest {
         out.write(RawClient.frames(new Request.SetData("/x", data, -1)));
         served.member.awaitHeld(1);
         out.write(RawClient.frame(2, new Request.GetData("/x", false)));
-        while (served.server.stats().outstanding() < 2) {
-            Pause.millis(1);
-        }
+        Await.until(() -> served.server.stats().outstanding() >= 2);
         var drained = served.server.drain(20_000);
         var pings = new ByteArrayOutputStream();
         for (int i = 0; i < 10_000; i++) {
@@ -541,13 +530,14 @@ final class ClientTlsTest {
                             : new Socket(InetAddress.getLoopbackAddress(), port));
             open.add(sockets.getLast());
         }
-        await(() -> kept.usedBytes() >= (long) count * TlsCharges.HANDSHAKE_BYTES);
+        Await.until(() -> kept.usedBytes() >= (long) count * TlsCharges.HANDSHAKE_BYTES);
 
         for (Socket each : sockets) {
             each.getOutputStream().write(connect());
             assertTrue(each.getInputStream().read() >= 0);
         }
-        await(() -> kept.usedBytes() < (long) count * TlsCharges.HANDSHAKE_BYTES / 4 + SPARE_BYTES);
+        Await.until(() ->
+                kept.usedBytes() < (long) count * TlsCharges.HANDSHAKE_BYTES / 4 + SPARE_BYTES);
 
         // Records of 16 kB whose last bytes never arrive.
         byte[] record = ByteBuffer.allocate(16_000).put(new byte[] {22, 3, 3, 64, 0}).array();
@@ -557,14 +547,8 @@ final class ClientTlsTest {
             open.add(stalled);
             stalled.getOutputStream().write(record);
         }
-        await(() -> direct.usedBytes() - before >= (long) count * record.length - SPARE_BYTES);
-    }
-
-    private static void await(BooleanSupplier condition) {
-        for (int millis = 0; !condition.getAsBoolean(); millis++) {
-            assertTrue(millis < 60_000, "the charges did not change");
-            Pause.millis(1);
-        }
+        Await.until(
+                () -> direct.usedBytes() - before >= (long) count * record.length - SPARE_BYTES);
     }
 
     private static byte[] connect() {

@@ -7,7 +7,7 @@ import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
 
@@ -59,9 +59,7 @@ final class IdleThreadTest {
                 }
             });
             assertTrue(charged.get() >= 2_000_000, charged + " bytes");
-            while (server.server.retainedTreeBytes() > 0) {
-                Thread.sleep(1);
-            }
+            Await.until(() -> server.server.retainedTreeBytes() == 0);
         }
     }
 
@@ -86,9 +84,7 @@ final class IdleThreadTest {
             }
             server.server.publish(batch);
             for (ClientLoop loop : loops) {
-                while (treeOf(loop).zxid() < transactions) {
-                    Pause.millis(1);
-                }
+                Await.until(() -> treeOf(loop).zxid() >= transactions);
                 assertEquals(tree, treeOf(loop));
             }
         }

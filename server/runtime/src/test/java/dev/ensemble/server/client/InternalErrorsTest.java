@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -88,9 +88,7 @@ final class InternalErrorsTest {
                 long session = next.connect().session();
                 served.member.forgetTouches();
                 next.ask(1, PING);
-                while (!served.member.isTouched(session)) {
-                    Pause.millis(1);
-                }
+                Await.until(() -> served.member.isTouched(session));
             }
         }
     }

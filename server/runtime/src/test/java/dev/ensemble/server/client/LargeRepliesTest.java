@@ -10,7 +10,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.wire.ClientCodec;
 
 import org.junit.jupiter.api.Test;
@@ -150,16 +150,13 @@ final class LargeRepliesTest {
             long session = client.connect(0, new byte[16], 40_000).session();
             client.ask(1, create(30 * MEGABYTE));
             client.send(2, GET);
-            while (served.server.stats().counters().getOrDefault(ClientCounter.RESPONSE_BYTES, 0L)
-                    < 30 * MEGABYTE) {
-                Pause.millis(1);
-            }
+            Await.until(() ->
+                    served.server.stats().counters().getOrDefault(ClientCounter.RESPONSE_BYTES, 0L)
+                            >= 30 * MEGABYTE);
             served.passTime(200);
             served.member.forgetTouches();
             client.send(ClientCodec.PING_XID, PING);
-            while (!served.member.isTouched(session)) {
-                Pause.millis(1);
-            }
+            Await.until(() -> served.member.isTouched(session));
             assertNotNull(client.reply(GET));
             assertEquals(ClientCodec.PING_XID, client.header().xid());
         }

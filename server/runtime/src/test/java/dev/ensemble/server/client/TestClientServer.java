@@ -7,7 +7,7 @@ import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.memory.MemoryBudget;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
@@ -91,12 +91,11 @@ public final class TestClientServer implements AutoCloseable {
         while (nanoTime() < end) {
             skippedNanos.addAndGet(step);
             long now = nanoTime();
-            while (server.askEach(loop -> !loop.hasCheckedTimeouts(now))
-                    .toCompletableFuture()
-                    .join()
-                    .contains(true)) {
-                Pause.millis(1);
-            }
+            Await.until(() ->
+                    !server.askEach(loop -> !loop.hasCheckedTimeouts(now))
+                            .toCompletableFuture()
+                            .join()
+                            .contains(true));
         }
     }
 
@@ -114,12 +113,11 @@ public final class TestClientServer implements AutoCloseable {
 
     /// Waits until an I/O thread holds back output of a client.
     void awaitHeldOutput() {
-        while (!server.askEach(loop -> loop.reports.isAwaited())
-                .toCompletableFuture()
-                .join()
-                .contains(true)) {
-            Pause.millis(1);
-        }
+        Await.until(() ->
+                server.askEach(loop -> loop.reports.isAwaited())
+                        .toCompletableFuture()
+                        .join()
+                        .contains(true));
     }
 
     private long nanoTime() {
@@ -129,12 +127,11 @@ public final class TestClientServer implements AutoCloseable {
     /// Makes the member serve or stop serving, and waits until every I/O thread knows it.
     void serve(boolean serving) {
         member.publish(new Output.Serving(serving));
-        while (server.askEach(loop -> loop.turn.isAnswering() && !loop.turn.isReadOnly())
-                .toCompletableFuture()
-                .join()
-                .contains(!serving)) {
-            Pause.millis(1);
-        }
+        Await.until(() ->
+                !server.askEach(loop -> loop.turn.isAnswering() && !loop.turn.isReadOnly())
+                        .toCompletableFuture()
+                        .join()
+                        .contains(!serving));
     }
 
     public RawClient client() throws IOException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.FreePorts;
 import dev.ensemble.server.transport.Transport;
 
@@ -28,7 +29,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /// The port that closes with its process, and how other members watch it.
@@ -52,9 +52,7 @@ final class LifelineTest {
     }
 
     static Lifeline.Endpoint open(Lifeline lifeline) {
-        while (lifeline.endpoint().port() == 0) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until(() -> lifeline.endpoint().port() != 0);
         return lifeline.endpoint();
     }
 
@@ -86,9 +84,7 @@ final class LifelineTest {
             int port = Integer.parseInt(said[0]);
             assertEquals(1, threadsWith(process.pid(), port), "only one thread has the socket");
             LifelineWatch watch = watch(port, Long.parseLong(said[1]));
-            while (!group.next().submit(watch::isConfirmed).get()) {
-                LockSupport.parkNanos(1_000_000);
-            }
+            Await.until(() -> group.next().submit(watch::isConfirmed).get());
             process.destroyForcibly();
             dead.await();
         } finally {

@@ -16,8 +16,8 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.FreePorts;
-import dev.ensemble.server.testkit.Pause;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
@@ -59,7 +59,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 
 /// Links over loopback: guarantees for correct members, and protection from broken ones.
 @Timeout(600)
@@ -303,11 +302,7 @@ final class LinksTest {
     }
 
     private static void awaitOffers(Node node, Set<Integer> expected) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
-        while (!node.links.leaderOffers().ofOthers().equals(expected)) {
-            assertTrue(System.nanoTime() < end, "the offers never became " + expected);
-            Pause.millis(1);
-        }
+        Await.until(() -> node.links.leaderOffers().ofOthers().equals(expected));
     }
 
     /// The first address is unused; the member listens on the two others.
@@ -377,9 +372,7 @@ final class LinksTest {
         Node two = new Node(hello(2), 64 << 20, lifeline, StartCounters.NONE);
         join(one, two);
         one.expectUp(two);
-        while (lifeline.greetedConnections() == 0) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until(() -> lifeline.greetedConnections() != 0);
         lifeline.close();
         assertInstanceOf(Event.LinkDown.class, one.next());
     }
@@ -558,9 +551,8 @@ final class LinksTest {
         pair[1].hello = started;
         pair[1].links.announceStarts();
         var before = new StartId(copied.starts(), 0);
-        while (pair[0].links.startCounters().laterStart(copied.incarnation(), before) == null) {
-            Pause.millis(1);
-        }
+        Await.until(() ->
+                pair[0].links.startCounters().laterStart(copied.incarnation(), before) != null);
         pair[1].links.close();
         assertInstanceOf(Event.LinkDown.class, pair[0].next());
         Node back = new Node(started);

@@ -13,7 +13,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
@@ -382,9 +382,7 @@ final class SnapshotTest {
                         throw new UncheckedIOException(e);
                     }
                 });
-        while (asked.get() < 9) {
-            Pause.millis(1);
-        }
+        Await.until(() -> asked.get() >= 9);
         busy.getFirst().close();
         ninth.get();
         assertEquals(tree.digest(), loader.finish().digest());

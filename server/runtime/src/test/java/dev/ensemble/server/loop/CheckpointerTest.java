@@ -18,6 +18,7 @@ import dev.ensemble.server.store.SmallVolume;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.Pause;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
@@ -89,9 +90,8 @@ final class CheckpointerTest {
             log.submit(1 + i, new DiskOp.Append(zxid, payload, zxid));
             tree = tree.apply(zxid, payload.header(), payload.txn()).tree();
         }
-        while (store.syncedZxid() < tree.zxid()) {
-            Pause.millis(1);
-        }
+        long last = tree.zxid();
+        Await.until(() -> store.syncedZxid() >= last);
         return tree;
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -79,9 +79,7 @@ final class InboxTest {
     }
 
     private void awaitCount(int all) {
-        while (count.get() < all) {
-            Pause.millis(1);
-        }
+        Await.until(() -> count.get() >= all);
     }
 
     /// If an input is left waiting until another one arrives, the test fails by the timeout of this
@@ -165,9 +163,7 @@ final class InboxTest {
                                 began.completeExceptionally(e);
                             }
                         });
-        while (owner.getState() != Thread.State.TIMED_WAITING) {
-            Pause.millis(1);
-        }
+        Await.until(() -> owner.getState() == Thread.State.TIMED_WAITING);
         long soon = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(20);
         inbox.endTurn(soon);
         assertTrue(began.get() - soon >= 0);

@@ -11,7 +11,7 @@ import dev.ensemble.server.store.SmallVolume;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.history.OldVersions;
 import dev.ensemble.server.store.history.PinnedTree;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
 
@@ -30,7 +30,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 
 /// What happens to the holders of old versions of the tree when these exceed their share.
 @Timeout(600)
@@ -59,13 +58,6 @@ final class OldVersionsTest {
         }
     }
 
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            assertFalse(Thread.interrupted());
-            Pause.millis(1);
-        }
-    }
-
     @Test
     void smallTransactionsThatFreeLargeZnodesBringTheCheckpointForward() throws Exception {
         try (var member = filled(directory)) {
@@ -81,7 +73,7 @@ final class OldVersionsTest {
             assertTrue(versions.retainedBytes() > 71 * DATA_BYTES);
             member.awaitSynced();
             // The clock does not advance, and the log is tiny.
-            await(() -> {
+            Await.until(() -> {
                 flusher.endTurn(member.tree, member.tree.zxid(), 0);
                 return flusher.storedZxid() == member.tree.zxid();
             });
@@ -102,7 +94,7 @@ final class OldVersionsTest {
                         return retained.get();
                     });
             delete(member, 1);
-            await(() -> checks.get() > 50);
+            Await.until(() -> checks.get() > 50);
             assertTrue(member.store.syncedZxid() < member.tree.zxid());
 
             retained.set(0);
@@ -124,7 +116,7 @@ final class OldVersionsTest {
                             && paths.add(znode.path())
                             && paths.size() == 30) {
                         delete(member, 25);
-                        await(pinned::isReleased);
+                        Await.until(pinned::isReleased);
                     }
                 });
                 assertEquals(1, versions.spills());
@@ -132,12 +124,12 @@ final class OldVersionsTest {
                 assertEquals(Set.copyOf(paths).size(), paths.size(), "a znode was reported twice");
 
                 member.checkpoint();
-                await(() -> versions.retainedBytes() == 0);
+                Await.until(() -> versions.retainedBytes() == 0);
                 var again = new Tree.Loader();
                 pinned.forEachChange(again::accept);
                 assertEquals(digest, again.finish().digest());
             }
-            await(() -> !Files.exists(directory.resolve("spill.1.tmp")));
+            Await.until(() -> !Files.exists(directory.resolve("spill.1.tmp")));
         }
     }
 
@@ -172,7 +164,7 @@ final class OldVersionsTest {
                     volume.directory().resolve("other"),
                     new byte[Math.toIntExact(volume.free() - (5 << 20))]);
             delete(member, 50);
-            await(pinned::isReleased);
+            Await.until(pinned::isReleased);
             assertThrows(UncheckedIOException.class, () -> pinned.forEachChange(_ -> {}));
         }
     }

@@ -18,7 +18,7 @@ import dev.ensemble.server.store.LearnerNeeds;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.disk.StoreOptions;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
@@ -154,9 +154,7 @@ final class SnapshotDownloadsTest {
     }
 
     private void awaitState(String name, boolean there) {
-        while (Files.exists(directory.resolve(name)) != there) {
-            Pause.millis(1);
-        }
+        Await.until(() -> Files.exists(directory.resolve(name)) == there);
     }
 
     /// The leader is silent, then the member's role ends, and its next role fetches the same

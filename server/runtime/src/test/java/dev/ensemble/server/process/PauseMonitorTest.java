@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.config.Config;
-import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.Await;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,9 +26,7 @@ final class PauseMonitorTest {
     void itLooksAgainAndAgainUntilItIsStopped() throws InterruptedException {
         var monitor = new PauseMonitor(new Config.Pauses(1, 100_000, 100_000));
         monitor.start();
-        while (monitor.millis().count() < 3) {
-            Pause.millis(1);
-        }
+        Await.until(() -> monitor.millis().count() >= 3);
         monitor.stop();
         assertTrue(monitor.millis().count() >= 3);
     }

@@ -384,9 +384,6 @@ final class AdminCallersTest {
                 file.text().replace("admin.tokenMayWrite=true\n", "")
                         + (allowed ? "admin.tokenMayWrite=true\n" : ""));
         Await.until(
-                "the reloaded key",
-                () -> statusSource.config().admin().tokenMayWrite() == allowed,
-                300,
-                () -> "");
+                "the reloaded key", () -> statusSource.config().admin().tokenMayWrite() == allowed);
     }
 }

@@ -305,9 +305,7 @@ final class DiagnosisRoutesTest {
         TestClients.abandon(clients.get(2));
         Await.until(
                 "ends of the connections",
-                () -> server.node().statusSource().clients().stats().connections() == 1,
-                300,
-                () -> "");
+                () -> server.node().statusSource().clients().stats().connections() == 1);
 
         assertEquals(List.of(ids.get(1), ids.get(0)), sessionIds("ended"));
         assertEquals(List.of(), sessionIds("expired"));

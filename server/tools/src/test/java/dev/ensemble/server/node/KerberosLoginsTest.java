@@ -144,7 +144,7 @@ final class KerberosLoginsTest {
         kdc.rotate(SERVICE);
         assertRun(3, "the server rejected it", whoami(server, alice));
         kdc.export(SERVICE, keytab);
-        Await.until("login", () -> whoami(server, alice).code() == 0, 300, () -> "");
+        Await.until("login", () -> whoami(server, alice).code() == 0);
     }
 
     @Test

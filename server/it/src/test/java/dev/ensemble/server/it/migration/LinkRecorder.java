@@ -2,6 +2,7 @@ package dev.ensemble.server.it.migration;
 
 import dev.ensemble.server.it.ZooKeeperProcesses;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataWriter;
@@ -131,15 +132,11 @@ final class LinkRecorder {
                             throw new CompletionException(e);
                         }
                     });
-            while (!inSync && !ended.isDone()) {
-                Thread.sleep(10);
-            }
+            Await.until(() -> inSync || ended.isDone());
         }
 
         void save(Path file, long last) throws Exception {
-            while (mirrored.tree().zxid() < last && !ended.isDone()) {
-                Thread.sleep(10);
-            }
+            Await.until(() -> mirrored.tree().zxid() >= last || ended.isDone());
             socket.close();
             ended.exceptionally(
                             e -> {

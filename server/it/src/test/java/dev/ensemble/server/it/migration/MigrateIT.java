@@ -118,7 +118,7 @@ final class MigrateIT {
         List<String> command = ZooKeeperJvm.command(List.of(), ZooKeeperJvm.MAIN, other.toString());
         Process server = Processes.start(new ProcessBuilder(command), log);
         try {
-            Await.until("ZooKeeper's exit", () -> !server.isAlive(), 120, () -> "");
+            Await.until("ZooKeeper's exit", () -> !server.isAlive());
             assertTrue(
                     Files.readString(log).contains("migrated-to-ensemble"), Files.readString(log));
         } finally {
