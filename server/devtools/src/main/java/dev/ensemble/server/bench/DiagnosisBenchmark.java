@@ -11,13 +11,12 @@ import dev.ensemble.server.bench.load.Requests;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.shell.client.Client;
+import dev.ensemble.server.testkit.RawConnection;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -81,7 +80,7 @@ final class DiagnosisBenchmark extends ClusterBenchmark {
                             + " (${DEFAULT-VALUE}).")
     private int connected;
 
-    private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
+    private final Queue<RawConnection> connections = new ConcurrentLinkedQueue<>();
     private volatile long anySession;
 
     @Override
@@ -103,7 +102,7 @@ final class DiagnosisBenchmark extends ClusterBenchmark {
             openSessions(members);
             System.out.printf(
                     "%,d znodes, %,d children of one, %,d sessions of which %,d are connected%n%n",
-                    znodes, children, sessions, sockets.size());
+                    znodes, children, sessions, connections.size());
             long pid = members.process(1).pid();
             long heapBefore = ProcessUsage.liveHeapBytes(pid);
             System.out.println(
@@ -118,8 +117,8 @@ final class DiagnosisBenchmark extends ClusterBenchmark {
                     "%nLive heap of the member that was asked: %d MiB before, %d MiB after%n",
                     heapBefore >> 20, ProcessUsage.liveHeapBytes(pid) >> 20);
         } finally {
-            for (Socket socket : sockets) {
-                socket.close();
+            for (RawConnection connection : connections) {
+                connection.close();
             }
         }
     }
@@ -187,16 +186,15 @@ final class DiagnosisBenchmark extends ClusterBenchmark {
     }
 
     private void openSession(int port, int number) throws IOException {
-        var socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setTcpNoDelay(true);
-        anySession = RawSessions.connect(socket, 0, new byte[16], SESSION_MILLIS).session();
+        var connection = new RawConnection(port, 0);
+        anySession = RawSessions.open(connection, SESSION_MILLIS).session();
         String lock = "/locks/l" + number / SESSIONS_PER_LOCK;
-        RawSessions.call(socket, create(lock + "/lock-", EPHEMERAL_SEQUENTIAL));
-        RawSessions.call(socket, new Request.Exists(lock + "/done-" + number, true));
+        RawSessions.call(connection, create(lock + "/lock-", EPHEMERAL_SEQUENTIAL));
+        RawSessions.call(connection, new Request.Exists(lock + "/done-" + number, true));
         if (number < connected) {
-            sockets.add(socket);
+            connections.add(connection);
         } else {
-            socket.close();
+            connection.close();
         }
     }
 

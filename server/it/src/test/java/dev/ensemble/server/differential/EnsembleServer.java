@@ -5,6 +5,7 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.RawConnection;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,9 +59,9 @@ final class EnsembleServer implements AutoCloseable {
     private static void awaitServing(int port) throws IOException {
         boolean serving = false;
         while (!serving) {
-            try (var connection = new Connection(port)) {
-                connection.send(Connection.handshake(0, 1000, 1, new byte[16], true));
-                serving = connection.receive() != null; // rejected, but with a reply
+            try (var connection = new RawConnection(port, ProgramRun.SILENCE_MILLIS)) {
+                connection.send(RawConnection.handshake(0, 1000, 1, new byte[16], true));
+                serving = connection.receiveUnlessClosed() != null; // rejected, but with a reply
             }
             Pause.millis(1);
         }

@@ -1,6 +1,9 @@
 package dev.ensemble.server.differential;
 
+import dev.ensemble.server.testkit.RawConnection;
+
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -8,6 +11,9 @@ import java.util.List;
 
 /// Runs one program against one server.
 final class ProgramRun implements AutoCloseable {
+    /// A server that neither replies nor closes the connection for this long counts as silent.
+    static final int SILENCE_MILLIS = 300_000;
+
     private static final int EVENT_XID = -1;
     private static final int PING_XID = -2;
     private static final int OK = 0;
@@ -17,7 +23,7 @@ final class ProgramRun implements AutoCloseable {
 
     private static final class Client {
         final int number;
-        Connection connection;
+        RawConnection connection;
         long session;
         byte[] password = new byte[16];
         long seen;
@@ -52,7 +58,7 @@ final class ProgramRun implements AutoCloseable {
                     run.trace.line("-- end of client " + client.number);
                     run.drain(client);
                 }
-            } catch (Connection.SilentException _) {
+            } catch (SocketTimeoutException _) {
                 run.trace.line("SILENCE");
             }
             return run.trace.lines();
@@ -75,7 +81,7 @@ final class ProgramRun implements AutoCloseable {
                     return;
                 }
                 drain(client);
-                Connection old = client.connection;
+                RawConnection old = client.connection;
                 if (!takeover) {
                     drop(client);
                 }
@@ -137,12 +143,12 @@ final class ProgramRun implements AutoCloseable {
     }
 
     private void connect(Client client, int timeout, List<Op> behind) throws IOException {
-        client.connection = new Connection(port);
+        client.connection = new RawConnection(port, SILENCE_MILLIS);
         byte[] handshake =
-                Connection.handshake(
+                RawConnection.handshake(
                         client.seen, timeout, client.session, client.password, client.readOnlyByte);
         send(client, handshake, behind);
-        ByteBuffer in = client.connection.receive();
+        ByteBuffer in = client.connection.receiveUnlessClosed();
         if (in == null) {
             trace.line("closed");
             lose(client);
@@ -185,7 +191,7 @@ final class ProgramRun implements AutoCloseable {
             frames[i + 1] = ops.get(i).frame(++client.xid, client.seen);
         }
         try {
-            client.connection.send(frames);
+            client.connection.sendAll(frames);
         } catch (IOException _) {
             // The connection is closed. Reading the response detects that.
         }
@@ -207,7 +213,7 @@ final class ProgramRun implements AutoCloseable {
     /// Returns whether the connection is still open.
     private boolean answer(Client client, int xid, Op op) throws IOException {
         while (true) {
-            ByteBuffer in = client.connection.receive();
+            ByteBuffer in = client.connection.receiveUnlessClosed();
             if (in == null) {
                 trace.line("closed instead of an answer to " + op);
                 lose(client);
@@ -239,12 +245,12 @@ final class ProgramRun implements AutoCloseable {
     }
 
     /// Reads until the server closes the connection, and records everything that it still sends.
-    private void awaitEnd(Client client, Connection connection) {
+    private void awaitEnd(Client client, RawConnection connection) throws IOException {
         while (true) {
             ByteBuffer in;
             try {
-                in = connection.receive();
-            } catch (Connection.SilentException _) {
+                in = connection.receiveUnlessClosed();
+            } catch (SocketTimeoutException _) {
                 trace.line("NOT CLOSED");
                 return;
             }

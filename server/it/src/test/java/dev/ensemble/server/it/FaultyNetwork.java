@@ -1,28 +1,26 @@
 package dev.ensemble.server.it;
 
+import dev.ensemble.server.testkit.Relay;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /// A network with faults: each connection to a member goes through a proxy on this machine, which
 /// can delay, throttle, split, hold back or cut it.
@@ -46,9 +44,6 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         static final Shape LOOPBACK = new Shape(0, Long.MAX_VALUE, PIECE_BYTES);
     }
 
-    /// @param bytes empty at the end of the stream
-    private record Piece(byte[] bytes, long sentNanos) {}
-
     private record Direction(int from, int to) {
         Direction reverse() {
             return new Direction(to, from);
@@ -57,8 +52,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
 
     private final Path directory;
     private final int size;
-    private final List<ServerSocket> proxies = new ArrayList<>();
-    private final Map<Direction, Collection<Socket>> open = new ConcurrentHashMap<>();
+    private final Map<Direction, Relay> relays = new HashMap<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
@@ -126,114 +120,52 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         var listener = new ServerSocket();
         byte[] own = {127, 0, 1, (byte) (10 * direction.from + direction.to)};
         listener.bind(new InetSocketAddress(InetAddress.getByAddress(own), port));
-        proxies.add(listener);
-        Thread.ofVirtual().start(() -> accept(listener, direction, port));
+        var relay = new Relay(listener, Thread.ofVirtual().factory(), _ -> route(direction, port));
+        relays.put(direction, relay);
     }
 
-    private void accept(ServerSocket listener, Direction direction, int port) {
-        while (true) {
-            try {
-                Socket from = listener.accept();
-                if (isCut(direction)) {
-                    from.close();
-                    continue;
-                }
-                Thread.ofVirtual().start(() -> connect(from, direction, port));
-            } catch (IOException _) {
-                return; // The proxy was closed.
+    private Relay.Route route(Direction direction, int port) throws IOException {
+        if (isCut(direction)) {
+            throw new IOException(direction + " is cut");
+        }
+        return Relay.to(port, new Line(direction), new Line(direction.reverse()));
+    }
+
+    private final class Line implements Relay.DelayedLine {
+        private final Direction direction;
+
+        Line(Direction direction) {
+            this.direction = direction;
+        }
+
+        private Shape currentShape() {
+            return direction.from() == CLIENT || direction.to() == CLIENT ? Shape.LOOPBACK : shape;
+        }
+
+        @Override
+        public long transmit(int bytes) {
+            return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(currentShape().delayMillis());
+        }
+
+        @Override
+        public int maxSegments() {
+            return PIECES_IN_FLIGHT;
+        }
+
+        @Override
+        public void deliver(byte[] bytes, OutputStream out)
+                throws IOException, InterruptedException {
+            if (!awaitDelivery(direction)) {
+                throw new IOException("the network is closed");
             }
-        }
-    }
-
-    private void connect(Socket from, Direction direction, int port) {
-        try {
-            var to = new Socket(InetAddress.getLoopbackAddress(), port);
-            from.setTcpNoDelay(true);
-            to.setTcpNoDelay(true);
-            Collection<Socket> sockets =
-                    open.computeIfAbsent(direction, _ -> ConcurrentHashMap.newKeySet());
-            sockets.add(from);
-            sockets.add(to);
-            if (isCut(direction)) {
-                closeAll(direction);
+            Shape current = currentShape();
+            for (int at = 0; at < bytes.length; ) {
+                int most = 1 + ThreadLocalRandom.current().nextInt(current.pieceBytes());
+                int count = Math.min(bytes.length - at, most);
+                TimeUnit.NANOSECONDS.sleep(count * 1_000_000_000L / current.bytesPerSecond());
+                out.write(bytes, at, count);
+                at += count;
             }
-            relay(from, to, direction, direction);
-            relay(to, from, direction.reverse(), direction);
-        } catch (IOException _) {
-            close(from); // The member is not listening.
-        }
-    }
-
-    private void relay(Socket from, Socket to, Direction direction, Direction of) {
-        var inFlight = new ArrayBlockingQueue<Piece>(PIECES_IN_FLIGHT);
-        Thread reader = Thread.ofVirtual().start(() -> read(from, inFlight));
-        Thread.ofVirtual()
-                .start(() -> {
-                    deliver(inFlight, from, to, direction, of);
-                    reader.interrupt();
-                });
-    }
-
-    private static void read(Socket from, BlockingQueue<Piece> inFlight) {
-        byte[] buffer = new byte[PIECE_BYTES];
-        try {
-            int count;
-            do {
-                count = readSome(from, buffer);
-                inFlight.put(new Piece(Arrays.copyOf(buffer, count), System.nanoTime()));
-            } while (count > 0);
-        } catch (InterruptedException _) {
-            // The receiver is gone.
-        }
-    }
-
-    /// Returns the number of bytes read, or 0 if the connection is closed.
-    private static int readSome(Socket from, byte[] buffer) {
-        try {
-            return Math.max(0, from.getInputStream().read(buffer));
-        } catch (IOException _) {
-            return 0;
-        }
-    }
-
-    private void deliver(
-            BlockingQueue<Piece> inFlight,
-            Socket from,
-            Socket to,
-            Direction direction,
-            Direction of) {
-        try {
-            for (Piece piece = inFlight.take();
-                    piece.bytes().length > 0 && awaitDelivery(direction);
-                    piece = inFlight.take()) {
-                write(piece, to.getOutputStream(), of.from() == CLIENT ? Shape.LOOPBACK : shape);
-            }
-        } catch (IOException | InterruptedException _) {
-            // One end has closed the connection, or a fault has cut it.
-        } finally {
-            close(from);
-            close(to);
-            Collection<Socket> sockets = open.get(of);
-            if (sockets != null) {
-                sockets.remove(from);
-                sockets.remove(to);
-            }
-        }
-    }
-
-    private static void write(Piece piece, OutputStream out, Shape shape)
-            throws IOException, InterruptedException {
-        long arrivalNanos = piece.sentNanos() + TimeUnit.MILLISECONDS.toNanos(shape.delayMillis());
-        TimeUnit.NANOSECONDS.sleep(arrivalNanos - System.nanoTime()); // The link's latency.
-        for (int at = 0; at < piece.bytes().length; ) {
-            int count =
-                    Math.min(
-                            piece.bytes().length - at,
-                            1 + ThreadLocalRandom.current().nextInt(shape.pieceBytes()));
-            TimeUnit.NANOSECONDS.sleep(
-                    count * 1_000_000_000L / shape.bytesPerSecond()); // Its bandwidth.
-            out.write(piece.bytes(), at, count);
-            at += count;
         }
     }
 
@@ -257,18 +189,6 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         } finally {
             lock.unlock();
         }
-    }
-
-    private static void close(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException _) {
-            // An error changes nothing: the socket is not used any more.
-        }
-    }
-
-    private void closeAll(Direction direction) {
-        open.getOrDefault(direction, List.of()).forEach(FaultyNetwork::close);
     }
 
     /// Changes all links between members. Clients stay next to their members.
@@ -301,8 +221,10 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         } finally {
             lock.unlock();
         }
-        closeAll(direction);
-        closeAll(direction.reverse());
+        Stream.of(direction, direction.reverse())
+                .map(relays::get)
+                .filter(Objects::nonNull)
+                .forEach(Relay::disconnectAll);
     }
 
     /// Ends all faults. Data that was held back arrives.
@@ -319,7 +241,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         lock.lock();
         try {
             closed = true;
@@ -327,9 +249,6 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         } finally {
             lock.unlock();
         }
-        for (ServerSocket proxy : proxies) {
-            proxy.close();
-        }
-        open.keySet().forEach(this::closeAll);
+        relays.values().forEach(Relay::close);
     }
 }

@@ -1,7 +1,7 @@
 package dev.ensemble.server.it;
 
-import dev.ensemble.server.differential.Connection;
 import dev.ensemble.server.differential.ProgramGenerator;
+import dev.ensemble.server.testkit.RawConnection;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +15,9 @@ import java.util.Random;
 /// One client that sends malformed frames: requests of all kinds, most of them corrupted, as its
 /// seed decides.
 final class MalformedFrames {
+    /// A server that neither replies nor closes the connection for this long counts as silent.
+    private static final int SILENCE_MILLIS = 300_000;
+
     private static final int MOST_IN_A_BATCH = 60;
     private static final int PING_XID = -2;
     private static final byte[] PING = {0, 0, 0, 8, -1, -1, -1, -2, 0, 0, 0, 11};
@@ -46,7 +49,7 @@ final class MalformedFrames {
     void send(int frames) throws IOException {
         for (int sent = 0; sent < frames; ) {
             int port = ports.get(random.nextInt(ports.size()));
-            try (var connection = new Connection(port)) {
+            try (var connection = new RawConnection(port, SILENCE_MILLIS)) {
                 if (random.nextInt(8) == 0) {
                     beforeTheHandshake(connection);
                     sent++;
@@ -57,7 +60,7 @@ final class MalformedFrames {
         }
     }
 
-    private void beforeTheHandshake(Connection connection) throws IOException {
+    private void beforeTheHandshake(RawConnection connection) throws IOException {
         byte[] first =
                 random.nextBoolean()
                         ? BEGINNINGS.get(random.nextInt(BEGINNINGS.size()))
@@ -65,7 +68,7 @@ final class MalformedFrames {
         attempt(connection, first);
     }
 
-    private int batch(Connection connection) throws IOException {
+    private int batch(RawConnection connection) throws IOException {
         int count = 1 + random.nextInt(MOST_IN_A_BATCH);
         List<byte[]> frames = new ArrayList<>();
         boolean whole = true;
@@ -85,7 +88,7 @@ final class MalformedFrames {
             previous = frame;
         }
         connection.send(handshake());
-        if (connection.receive() == null) {
+        if (connection.receiveUnlessClosed() == null) {
             return 1;
         }
         if (whole) {
@@ -98,29 +101,33 @@ final class MalformedFrames {
     }
 
     /// Every request before the ping is answered, or the server has closed the connection.
-    private static void askUntilPing(Connection connection, byte[]... frames) {
+    private static void askUntilPing(RawConnection connection, byte[]... frames)
+            throws IOException {
         try {
-            connection.send(frames);
+            connection.sendAll(frames);
         } catch (IOException _) {
             return; // The server closed the connection in the middle of a reply.
         }
-        ByteBuffer answer = connection.receive();
+        ByteBuffer answer = connection.receiveUnlessClosed();
         while (answer != null && answer.getInt(0) != PING_XID) {
-            answer = connection.receive();
+            answer = connection.receiveUnlessClosed();
         }
     }
 
-    private static void attempt(Connection connection, byte[]... frames) {
+    private static void attempt(RawConnection connection, byte[]... frames) throws IOException {
         try {
-            connection.send(frames);
-            connection.finish();
+            connection.sendAll(frames);
+            connection.shutdownOutput();
         } catch (IOException _) {
-            // The server closed the connection while this end was still sending.
+            return; // The server closed the connection while this end was still sending.
+        }
+        while (connection.receiveUnlessClosed() != null) {
+            // Only the close matters.
         }
     }
 
     private byte[] handshake() {
-        return Connection.handshake(
+        return RawConnection.handshake(
                 0, 1000, random.nextInt(20) == 0 ? random.nextLong() : 0, new byte[16], true);
     }
 
@@ -161,7 +168,7 @@ final class MalformedFrames {
                 }
             }
         }
-        return Connection.framed(body);
+        return RawConnection.framed(body);
     }
 
     /// Returns the beginning of one frame with the end of another.
@@ -174,6 +181,6 @@ final class MalformedFrames {
         body.write(one, 4, cut - 4);
         int from = 4 + random.nextInt(two.length - 4);
         body.write(two, from, two.length - from);
-        return Connection.framed(body.toByteArray());
+        return RawConnection.framed(body.toByteArray());
     }
 }

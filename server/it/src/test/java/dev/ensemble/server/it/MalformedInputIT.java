@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.testkit.Pause;
+import dev.ensemble.server.testkit.RawConnection;
 import dev.ensemble.server.testkit.TestEffort;
 
 import org.apache.zookeeper.CreateMode;
@@ -19,8 +20,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -213,11 +212,9 @@ final class MalformedInputIT {
 
     private static Map<String, String> digests(MemberProcesses members, int id) {
         Map<String, String> digests = new TreeMap<>();
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), members.clientPort(id))) {
-            socket.getOutputStream().write("hash".getBytes(StandardCharsets.US_ASCII));
-            String text =
-                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            text.lines()
+        try {
+            RawConnection.fourLetterWord(members.clientPort(id), "hash")
+                    .lines()
                     .map(line -> line.split(": ", 2))
                     .filter(parts -> parts.length == 2)
                     .forEach(parts -> digests.put(parts[0], parts[1]));

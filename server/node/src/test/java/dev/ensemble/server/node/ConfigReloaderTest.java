@@ -10,6 +10,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.testkit.Await;
+import dev.ensemble.server.testkit.RawConnection;
 import dev.ensemble.server.testkit.TestClients;
 
 import org.apache.zookeeper.CreateMode;
@@ -22,8 +23,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -223,9 +222,8 @@ final class ConfigReloaderTest {
     }
 
     private static String word(ServerNode node, String word) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), node.ports().client())) {
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            return RawConnection.fourLetterWord(node.ports().client(), word);
         } catch (java.net.SocketException _) {
             return ""; // The server rejected the word by closing the connection.
         }

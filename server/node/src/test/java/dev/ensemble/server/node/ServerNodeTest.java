@@ -22,6 +22,7 @@ import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.status.RunningParts;
 import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.testkit.Await;
+import dev.ensemble.server.testkit.RawConnection;
 import dev.ensemble.server.testkit.Repository;
 import dev.ensemble.server.testkit.TestClients;
 
@@ -39,12 +40,10 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -445,10 +444,7 @@ final class ServerNodeTest {
     }
 
     private static String word(ServerNode node, String word) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), node.ports().client())) {
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return RawConnection.fourLetterWord(node.ports().client(), word);
     }
 
     private static ZooKeeper connect(ServerNode node) throws IOException, InterruptedException {

@@ -13,6 +13,7 @@ import dev.ensemble.server.status.Metrics;
 import dev.ensemble.server.status.RunningParts;
 import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.FreePorts;
+import dev.ensemble.server.testkit.RawConnection;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +26,6 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -294,10 +294,7 @@ final class StartConflictsTest {
     }
 
     private static String srvr(int port) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return RawConnection.fourLetterWord(port, "srvr");
     }
 
     @Test

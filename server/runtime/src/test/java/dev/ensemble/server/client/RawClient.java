@@ -2,6 +2,7 @@ package dev.ensemble.server.client;
 
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.testkit.RawConnection;
 import dev.ensemble.server.wire.ClientCodec;
 import dev.ensemble.server.wire.ClientCodec.ReplyHeader;
 import dev.ensemble.server.wire.Handshake;
@@ -10,49 +11,24 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
-import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketException;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/// A client that sends exactly the bytes that a test gives it.
-public final class RawClient implements AutoCloseable {
+/// A [RawConnection] that encodes requests and decodes replies with the server's codec.
+public final class RawClient extends RawConnection {
     private static final int READ_MILLIS = 30_000;
 
     /// Longer than the read timeout, so that [#isClosedByServer] does not mistake the expiry of a
     /// silent session for the close that a test expects.
     private static final int SESSION_MILLIS = 40_000;
 
-    private final Socket socket;
-    private final DataInputStream in;
-
     public RawClient(InetSocketAddress server) throws IOException {
-        socket = new Socket(server.getAddress(), server.getPort());
-        socket.setSoTimeout(READ_MILLIS);
-        socket.setTcpNoDelay(true);
-        in = new DataInputStream(socket.getInputStream());
+        super(server, READ_MILLIS);
     }
 
     public void send(String hex) throws IOException {
         send(HexFormat.of().parseHex(hex));
-    }
-
-    public void send(byte[] bytes) throws IOException {
-        socket.getOutputStream().write(bytes);
-    }
-
-    /// Returns whether the server has sent anything that was not read yet.
-    boolean hasInput() throws IOException {
-        return in.available() > 0;
-    }
-
-    /// Shuts down the output and keeps reading.
-    public void shutdownOutput() throws IOException {
-        socket.shutdownOutput();
     }
 
     public void send(int xid, Request request) throws IOException {
@@ -75,27 +51,11 @@ public final class RawClient implements AutoCloseable {
 
     /// Returns the next frame in hexadecimal, including its length prefix.
     public String receive() throws IOException {
-        byte[] body = new byte[in.readInt()];
-        in.readFully(body);
-        return String.format("%08x", body.length) + HexFormat.of().formatHex(body);
+        return HexFormat.of().formatHex(framed(receiveFrame()));
     }
 
     public ByteBuf receiveBody() throws IOException {
-        byte[] body = new byte[in.readInt()];
-        in.readFully(body);
-        return Unpooled.wrappedBuffer(body);
-    }
-
-    /// Returns the next frame, read in pieces.
-    ///
-    /// @param between runs before each piece
-    byte[] receiveSlowly(int pieceBytes, Runnable between) throws IOException {
-        byte[] body = new byte[in.readInt()];
-        for (int at = 0; at < body.length; at += pieceBytes) {
-            between.run();
-            in.readFully(body, at, Math.min(pieceBytes, body.length - at));
-        }
-        return body;
+        return Unpooled.wrappedBuffer(receiveFrame());
     }
 
     public Handshake.ConnectResponse connect() throws IOException {
@@ -110,12 +70,7 @@ public final class RawClient implements AutoCloseable {
 
     public void sendConnect(long lastZxidSeen, long session, byte[] password, int timeoutMillis)
             throws IOException {
-        ByteBuf out = Unpooled.buffer();
-        var request =
-                new Handshake.ConnectRequest(
-                        lastZxidSeen, timeoutMillis, session, password, false, true);
-        Handshake.write(out, request);
-        send(ByteBufUtil.getBytes(out));
+        send(handshake(lastZxidSeen, timeoutMillis, session, password, true));
     }
 
     /// Returns the header of the next frame. The body is discarded.
@@ -145,24 +100,5 @@ public final class RawClient implements AutoCloseable {
             throw new IllegalStateException("no event but " + header);
         }
         return ClientCodec.readEvent(body);
-    }
-
-    /// Returns whether the server closes the connection without sending another byte.
-    public boolean isClosedByServer() throws IOException {
-        try {
-            return in.read() < 0;
-        } catch (EOFException | SocketException _) {
-            return true;
-        }
-    }
-
-    /// Returns everything that the server sends before it closes the connection.
-    public String rest() throws IOException {
-        return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
-
-    @Override
-    public void close() throws IOException {
-        socket.close();
     }
 }

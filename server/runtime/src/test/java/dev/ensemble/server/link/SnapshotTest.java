@@ -14,6 +14,7 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.testkit.Await;
+import dev.ensemble.server.testkit.Relay;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
@@ -165,57 +166,38 @@ final class SnapshotTest {
     void aFetchContinuesAfterABrokenConnection() throws Exception {
         var connections = new AtomicInteger();
         var loader = new Tree.Loader();
-        try (var proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> cut(proxy, connections));
-            fetch(proxy.getLocalPort(), LEARNER, EPOCH, tree.zxid()).run(loader::accept);
+        Relay.Router router =
+                _ -> {
+                    connections.incrementAndGet();
+                    return Relay.to(leader.port(), Relay.Line.DIRECT, breakingAfter(900_000));
+                };
+        try (var relay = new Relay(router)) {
+            fetch(relay.port(), LEARNER, EPOCH, tree.zxid()).run(loader::accept);
         }
         Tree got = loader.finish();
         assertEquals(tree.digest(), got.digest());
         assertTrue(connections.get() > 3, () -> connections + " connections");
     }
 
-    private void cut(ServerSocket proxy, AtomicInteger connections) {
-        while (true) {
-            try (var learner = proxy.accept();
-                    var server = new Socket(InetAddress.getLoopbackAddress(), leader.port())) {
-                connections.incrementAndGet();
-                Thread.ofVirtual()
-                        .start(() -> {
-                            try {
-                                learner.getInputStream().transferTo(server.getOutputStream());
-                            } catch (IOException _) {
-                                // The proxy has cut the connection.
-                            }
-                        });
-                byte[] some = new byte[10_000];
-                int passed = 0;
-                for (int n = 0; n >= 0 && passed < 900_000; passed += n) {
-                    n = server.getInputStream().read(some);
-                    learner.getOutputStream().write(some, 0, Math.max(n, 0));
-                }
-            } catch (IOException _) {
-                if (proxy.isClosed()) {
-                    return;
-                }
+    private static Relay.Line breakingAfter(int maxBytes) {
+        var passed = new AtomicInteger();
+        return (bytes, out) -> {
+            out.write(bytes);
+            if (passed.addAndGet(bytes.length) >= maxBytes) {
+                throw new IOException("cut");
             }
-        }
+        };
     }
 
     /// No connection delivers a whole chunk.
     @Test
     void aFetchWithoutProgressFails() throws Exception {
-        try (var proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual()
-                    .start(() -> {
-                        while (!proxy.isClosed()) {
-                            try {
-                                proxy.accept().close();
-                            } catch (IOException _) {
-                                // The test has ended.
-                            }
-                        }
-                    });
-            SnapshotFetch fetch = fetch(proxy.getLocalPort(), LEARNER, EPOCH, tree.zxid());
+        Relay.Router rejecting =
+                _ -> {
+                    throw new IOException("rejected");
+                };
+        try (var relay = new Relay(rejecting)) {
+            SnapshotFetch fetch = fetch(relay.port(), LEARNER, EPOCH, tree.zxid());
             assertThrows(IOException.class, () -> fetch.run(_ -> {}));
         }
     }

@@ -2,14 +2,10 @@ package dev.ensemble.server.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -227,13 +223,8 @@ public abstract class LocalEnsemble implements AutoCloseable {
 
     /// Returns the response to a four-letter word; empty if the server does not respond.
     protected final String ask(int id, String word) {
-        try (var socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort(id)),
-                    ANSWER_MILLIS);
-            socket.setSoTimeout(ANSWER_MILLIS);
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            return RawConnection.fourLetterWord(clientPort(id), word, ANSWER_MILLIS);
         } catch (IOException _) {
             return "";
         }

@@ -1,13 +1,14 @@
 package dev.ensemble.server.bench.cluster;
 
-import java.io.Closeable;
+import dev.ensemble.server.testkit.Relay;
+
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -44,40 +46,47 @@ public final class DelayedNetwork implements AutoCloseable {
     /// Without a limit the kernel would queue megabytes in front of a slow line.
     private static final int RECEIVE_BUFFER_BYTES = 128 << 10;
 
-    /// A connection attempt on loopback that takes longer than this was dropped.
-    private static final int DROPPED_MILLIS = 100;
+    /// Bounds the memory of a connection whose receiver does not read.
+    private static final int MAX_SEGMENTS = 4096;
 
     /// Small, because [#cut] has to fill it.
     private static final int BACKLOG = 8;
 
     private record Shape(long oneWayNanos, long bitsPerSecond) {}
 
-    private record Listener(InetSocketAddress address, Thread thread) {}
-
     /// The connection between two servers, in both directions.
     public record Link(int one, int other) {}
 
     private final Map<List<Integer>, Line> lines = new ConcurrentHashMap<>();
     private final Map<Integer, Long> firstDialNanos = new ConcurrentHashMap<>();
-    private final List<Closeable> sockets = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Shape shape = new Shape(0, 0);
 
     /// One direction between two servers. All their connections share its rate.
-    final class Line {
-        private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final class Line implements Relay.DelayedLine {
+        private final List<Relay> relays = new CopyOnWriteArrayList<>();
         private long freeNanos = System.nanoTime();
         private volatile boolean isCut;
 
-        /// Waits until the line accepts these bytes, and returns their arrival time.
-        long transmit(int bytes) throws InterruptedException {
+        @Override
+        public long transmit(int bytes) throws InterruptedException {
             if (isCut) {
                 closed.await();
             }
             Shape current = shape;
             long sentNanos = reserve(bytes, current.bitsPerSecond());
-            RelayConnection.parkUntil(sentNanos - QUEUE_NANOS);
+            Relay.parkUntil(sentNanos - QUEUE_NANOS);
             return sentNanos + current.oneWayNanos();
+        }
+
+        @Override
+        public int maxSegments() {
+            return MAX_SEGMENTS;
+        }
+
+        @Override
+        public void deliver(byte[] bytes, OutputStream out) throws IOException {
+            out.write(bytes);
         }
 
         private synchronized long reserve(int bytes, long bitsPerSecond) {
@@ -109,10 +118,10 @@ public final class DelayedNetwork implements AutoCloseable {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> tasks = new ArrayList<>();
             for (Line line : cut) {
-                for (Listener listener : line.listeners) {
+                for (Relay relay : line.relays) {
                     tasks.add(
                             threads.submit(() -> {
-                                dropConnectionAttempts(listener);
+                                relay.dropConnectionAttempts();
                                 return null;
                             }));
                 }
@@ -122,22 +131,6 @@ public final class DelayedNetwork implements AutoCloseable {
             }
         } catch (ExecutionException e) {
             throw new IOException("cannot cut the links: " + e.getCause(), e);
-        }
-    }
-
-    /// Stops the listener's thread and fills its backlog, so that Linux ignores further connection
-    /// attempts.
-    private void dropConnectionAttempts(Listener listener)
-            throws IOException, InterruptedException {
-        try {
-            while (true) {
-                var filler = new Socket();
-                sockets.add(filler);
-                filler.connect(listener.address(), DROPPED_MILLIS);
-                listener.thread().join(); // It exits at the first connection after the cut.
-            }
-        } catch (SocketTimeoutException _) {
-            // The backlog is full.
         }
     }
 
@@ -166,48 +159,31 @@ public final class DelayedNetwork implements AutoCloseable {
     /// Relays the connections of server `from` to a port of server `to`.
     void relay(int from, int to, int port) throws IOException {
         var listener = new ServerSocket();
-        sockets.add(listener);
         listener.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
         var address = new InetSocketAddress(address(from, to), port);
         try {
             listener.bind(address, BACKLOG);
         } catch (IOException e) {
+            listener.close();
             throw new IOException(
                     "cannot listen on " + address + " (delays need Linux): " + e.getMessage(), e);
         }
-        Thread thread =
-                Thread.ofPlatform().name("relay").daemon().start(() -> accept(listener, from, to));
-        line(from, to).listeners.add(new Listener(address, thread));
+        ThreadFactory threads = Thread.ofPlatform().name("relay").daemon().factory();
+        line(from, to).relays.add(new Relay(listener, threads, dialer -> route(dialer, from, to)));
     }
 
-    private void accept(ServerSocket listener, int from, int to) {
-        try {
-            while (true) {
-                Socket dialer = listener.accept();
-                if (line(from, to).isCut) {
-                    sockets.add(dialer);
-                    return;
-                }
-                Thread.ofPlatform().daemon().start(() -> connect(dialer, from, to));
-            }
-        } catch (IOException _) {
-            // The network is closed.
+    private Relay.Route route(Socket dialer, int from, int to)
+            throws IOException, InterruptedException {
+        if (line(from, to).isCut) {
+            closed.await();
+            throw new IOException("the network is closed");
         }
-    }
-
-    private void connect(Socket dialer, int from, int to) {
         long dialedNanos = System.nanoTime();
         firstDialNanos.putIfAbsent(from, dialedNanos);
-        try {
-            Socket server = dial(address(to, from), dialer.getLocalPort(), dialedNanos);
-            firstDialNanos.putIfAbsent(to, System.nanoTime());
-            dialer.setTcpNoDelay(true);
-            long establishedNanos = dialedNanos + 2 * shape.oneWayNanos();
-            new RelayConnection(dialer, server, line(from, to), establishedNanos).start();
-            new RelayConnection(server, dialer, line(to, from), establishedNanos).start();
-        } catch (IOException _) {
-            closeQuietly(dialer);
-        }
+        Socket server = dial(address(to, from), dialer.getLocalPort(), dialedNanos);
+        firstDialNanos.putIfAbsent(to, System.nanoTime());
+        Relay.parkUntil(dialedNanos + 2 * shape.oneWayNanos()); // The TCP handshake.
+        return new Relay.Route(server, line(from, to), line(to, from));
     }
 
     /// @param source the dialer's address as the server sees it, so that a connection back to that
@@ -216,7 +192,6 @@ public final class DelayedNetwork implements AutoCloseable {
         while (true) {
             var socket = new Socket();
             try {
-                socket.setTcpNoDelay(true);
                 socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
                 socket.bind(new InetSocketAddress(source, 0));
                 socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -248,18 +223,9 @@ public final class DelayedNetwork implements AutoCloseable {
         return now - firstDialNanos.getOrDefault(id, now);
     }
 
-    private static void closeQuietly(AutoCloseable socket) {
-        try {
-            socket.close();
-        } catch (Exception _) {
-            // The socket is not used again.
-        }
-    }
-
-    /// Stops listening. Open connections close when their servers exit.
     @Override
     public void close() {
         closed.countDown();
-        sockets.forEach(DelayedNetwork::closeQuietly);
+        lines.values().forEach(line -> line.relays.forEach(Relay::close));
     }
 }

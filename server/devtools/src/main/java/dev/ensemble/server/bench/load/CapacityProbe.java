@@ -2,10 +2,10 @@ package dev.ensemble.server.bench.load;
 
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.testkit.RawConnection;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,10 +38,10 @@ public final class CapacityProbe {
     /// A step may take this multiple of the patience, as long as the other client is served.
     private static final int SLOW_FACTOR = 4;
 
-    private final Socket bystander;
+    private final RawConnection bystander;
     private final Duration patience;
 
-    private CapacityProbe(Socket bystander, Duration patience) {
+    private CapacityProbe(RawConnection bystander, Duration patience) {
         this.bystander = bystander;
         this.patience = patience;
     }
@@ -51,10 +51,8 @@ public final class CapacityProbe {
     /// @throws IOException if the server does not serve even one step
     public static Outcome fill(InetSocketAddress server, Filler filler, int step, Duration patience)
             throws IOException, InterruptedException {
-        try (var bystander = new Socket(server.getAddress(), server.getPort())) {
-            bystander.setTcpNoDelay(true);
-            bystander.setSoTimeout(LoadGenerator.SESSION_TIMEOUT_MILLIS);
-            var _ = RawSessions.connect(bystander, 0, new byte[16], Filler.SESSION_MILLIS);
+        try (var bystander = new RawConnection(server, LoadGenerator.SESSION_TIMEOUT_MILLIS)) {
+            var _ = RawSessions.open(bystander, Filler.SESSION_MILLIS);
             RawSessions.call(bystander, LoadGenerator.createRequest(PATH, DATA));
             Outcome outcome = new CapacityProbe(bystander, patience).fill(filler, step);
             if (outcome.held() == 0) {

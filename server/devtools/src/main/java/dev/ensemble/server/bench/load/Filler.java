@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.testkit.RawConnection;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -12,7 +13,9 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
@@ -35,8 +38,11 @@ public abstract sealed class Filler implements AutoCloseable {
     private final InetSocketAddress server;
     private final SocketFactory factory;
 
-    /// All sockets, each with the number of items that the server drops when it closes that socket.
-    private final Map<Socket, Integer> sockets = new ConcurrentHashMap<>();
+    /// Includes sockets that are still connecting, so that [#close] ends that wait.
+    private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
+
+    /// The number of items that the server drops when it closes a connection.
+    private final Map<RawConnection, Integer> held = new ConcurrentHashMap<>();
 
     private Filler(InetSocketAddress server, SocketFactory factory) {
         this.server = server;
@@ -69,7 +75,7 @@ public abstract sealed class Filler implements AutoCloseable {
     /// Returns how many accepted items the server has dropped since, by closing their connections.
     final long countDropped() {
         long dropped = 0;
-        for (Map.Entry<Socket, Integer> each : sockets.entrySet()) {
+        for (Map.Entry<RawConnection, Integer> each : held.entrySet()) {
             try {
                 if (each.getValue() > 0) {
                     RawSessions.call(each.getKey(), new Request.Ping());
@@ -81,29 +87,33 @@ public abstract sealed class Filler implements AutoCloseable {
         return dropped;
     }
 
-    final Socket connect() throws IOException {
+    final RawConnection connect() throws IOException {
         Socket socket = factory.createSocket();
-        sockets.put(socket, 0);
-        socket.setTcpNoDelay(true);
+        sockets.add(socket);
         socket.setSoLinger(true, 0); // Leaves no port in TIME_WAIT for the next measurement.
-        socket.connect(server);
-        var _ = RawSessions.connect(socket, 0, new byte[16], SESSION_MILLIS);
-        return socket;
+        var connection = new RawConnection(socket, server, 0);
+        var _ = RawSessions.open(connection, SESSION_MILLIS);
+        return connection;
     }
 
-    final void holds(Socket socket, int items) {
-        sockets.merge(socket, items, Integer::sum);
+    final void holds(RawConnection connection, int items) {
+        held.merge(connection, items, Integer::sum);
     }
 
     /// Sends a request for each number, and returns how many got the expected code.
-    static int send(Socket socket, long first, int count, LongFunction<Request> request, Code good)
+    static int send(
+            RawConnection connection,
+            long first,
+            int count,
+            LongFunction<Request> request,
+            Code good)
             throws IOException {
         int accepted = 0;
         List<Request> batch = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             batch.add(request.apply(first + i));
             if (batch.size() == PIPELINE || i == count - 1) {
-                accepted += RawSessions.callAll(socket, batch, good);
+                accepted += RawSessions.callAll(connection, batch, good);
                 batch.clear();
             }
         }
@@ -112,7 +122,7 @@ public abstract sealed class Filler implements AutoCloseable {
 
     @Override
     public final void close() {
-        for (Socket socket : sockets.keySet()) {
+        for (Socket socket : sockets) {
             try {
                 socket.close();
             } catch (IOException _) {
@@ -123,7 +133,7 @@ public abstract sealed class Filler implements AutoCloseable {
 
     private static final class Znodes extends Filler {
         private final byte[] data;
-        private final List<Socket> client = new ArrayList<>();
+        private final List<RawConnection> client = new ArrayList<>();
 
         Znodes(InetSocketAddress server, int dataBytes) {
             super(server, SocketFactory.getDefault());
@@ -152,7 +162,7 @@ public abstract sealed class Filler implements AutoCloseable {
         private static final int PER_CLIENT = 10_000;
 
         private final boolean samePaths;
-        private final List<Socket> clients = new ArrayList<>();
+        private final List<RawConnection> clients = new ArrayList<>();
 
         Watches(InetSocketAddress server, boolean samePaths) {
             super(server, SocketFactory.getDefault());

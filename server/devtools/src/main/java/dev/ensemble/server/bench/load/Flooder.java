@@ -2,6 +2,7 @@ package dev.ensemble.server.bench.load;
 
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.shell.client.Client;
+import dev.ensemble.server.testkit.RawConnection;
 import dev.ensemble.server.wire.ClientCodec;
 
 import io.netty.buffer.ByteBuf;
@@ -11,7 +12,6 @@ import io.netty.buffer.Unpooled;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -62,9 +62,10 @@ public final class Flooder implements AutoCloseable {
         ByteBuf frames = Unpooled.buffer();
         requests(kind).forEach(request -> ClientCodec.writeRequest(frames, 1, request));
         byte[] bytes = ByteBufUtil.getBytes(frames);
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(SESSION_MILLIS);
-        var _ = RawSessions.connect(socket, 0, new byte[16], SESSION_MILLIS);
+        var connection = new RawConnection(port, SESSION_MILLIS);
+        socket = connection.socket();
+        socket.setTcpNoDelay(false); // A flood is sent in full segments.
+        var _ = RawSessions.open(connection, SESSION_MILLIS);
         Thread.ofPlatform().daemon().start(() -> send(bytes));
         Thread.ofPlatform().daemon().start(this::receive);
     }

@@ -6,10 +6,9 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.shell.client.Client;
 import dev.ensemble.server.shell.client.ConnectString;
+import dev.ensemble.server.testkit.RawConnection;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,14 +83,12 @@ public final class LatencyProbe implements AutoCloseable {
     }
 
     public double newSessionAtFollower() throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), followerPort)) {
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout(LoadGenerator.SESSION_TIMEOUT_MILLIS);
+        try (var connection =
+                new RawConnection(followerPort, LoadGenerator.SESSION_TIMEOUT_MILLIS)) {
             double millis =
                     millis(() ->
-                            RawSessions.connect(
-                                    socket, 0, new byte[16], LoadGenerator.SESSION_TIMEOUT_MILLIS));
-            RawSessions.call(socket, new Request.CloseSession());
+                            RawSessions.open(connection, LoadGenerator.SESSION_TIMEOUT_MILLIS));
+            RawSessions.call(connection, new Request.CloseSession());
             return millis;
         }
     }

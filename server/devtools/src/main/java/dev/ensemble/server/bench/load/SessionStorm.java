@@ -6,10 +6,12 @@ import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.shell.client.Client;
 import dev.ensemble.server.shell.client.Response;
+import dev.ensemble.server.testkit.RawConnection;
 
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,38 +102,39 @@ public final class SessionStorm implements AutoCloseable {
     /// Opens a session that expires at this time, and creates its ephemeral.
     private Session open(int number, long endNanos) throws IOException {
         int member = number % members.ids().size() + 1;
-        try (Socket socket = socket(member)) {
+        try (RawConnection connection = dial(member)) {
             int timeoutMillis = (int) ((endNanos - System.nanoTime()) / 1_000_000);
-            Session session = connect(socket, new Session(member, 0, new byte[16]), timeoutMillis);
+            Session session =
+                    connect(connection, new Session(member, 0, new byte[16]), timeoutMillis);
             Request ephemeral = createRequest(PARENT + "/" + number, 1);
             lastTimeoutNanos.accumulateAndGet(
                     System.nanoTime() + timeoutMillis * 1_000_000L, Math::max);
-            RawSessions.call(socket, ephemeral);
+            RawSessions.call(connection, ephemeral);
             return session;
         }
     }
 
     private Session reconnect(Session session) throws IOException {
         int member = session.member % members.ids().size() + 1;
-        try (Socket socket = socket(member)) {
-            return connect(socket, session, MAX_TIMEOUT_MILLIS);
+        try (RawConnection connection = dial(member)) {
+            return connect(connection, session, MAX_TIMEOUT_MILLIS);
         }
     }
 
     /// Connects from an address and port that no earlier connection used. Otherwise the kernel
     /// would take longer and longer to find a free port.
-    private Socket socket(int member) throws IOException {
+    private RawConnection dial(int member) throws IOException {
+        var server =
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), members.clientPort(member));
         while (true) {
             int number = connections.getAndIncrement();
             var from = InetAddress.getByName("127.0.1." + (number / PORTS + 1));
+            var socket = new Socket();
             try {
-                return new Socket(
-                        InetAddress.getLoopbackAddress(),
-                        members.clientPort(member),
-                        from,
-                        FIRST_PORT + number % PORTS);
+                socket.bind(new InetSocketAddress(from, FIRST_PORT + number % PORTS));
+                return new RawConnection(socket, server, 0);
             } catch (BindException _) {
-                // A server listens on this port: take the next one.
+                socket.close(); // A server listens on this port: take the next one.
             }
         }
     }
@@ -191,9 +194,9 @@ public final class SessionStorm implements AutoCloseable {
         System.out.printf("%s: %.1f s%n", what, (System.nanoTime() - sinceNanos) / 1e9);
     }
 
-    private static Session connect(Socket socket, Session session, int timeoutMillis)
+    private static Session connect(RawConnection connection, Session session, int timeoutMillis)
             throws IOException {
-        var granted = RawSessions.connect(socket, session.id, session.password, timeoutMillis);
+        var granted = RawSessions.connect(connection, session.id, session.password, timeoutMillis);
         return new Session(session.member, granted.session(), granted.password());
     }
 

@@ -4,18 +4,11 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.testkit.RawConnection;
 import dev.ensemble.server.wire.ClientCodec;
-import dev.ensemble.server.wire.Handshake;
 import dev.ensemble.server.wire.MalformedException;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -123,13 +116,9 @@ public final class WriteProber implements AutoCloseable {
 
     private void run() {
         for (int next = 0; !stopped; next = (next + 1) % ports.size()) {
-            try (Socket socket = new Socket()) {
-                socket.connect(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(next)),
-                        TIMEOUT_MILLIS);
-                socket.setTcpNoDelay(true);
-                socket.setSoTimeout(TIMEOUT_MILLIS / ports.size());
-                write(socket);
+            try (var connection = new RawConnection(ports.get(next), TIMEOUT_MILLIS)) {
+                connection.socket().setSoTimeout(TIMEOUT_MILLIS / ports.size());
+                write(connection);
             } catch (IOException | MalformedException _) {
                 failed();
                 LockSupport.parkNanos(ports.size() == 1 ? RETRY_NANOS : NEXT_MEMBER_NANOS);
@@ -137,30 +126,21 @@ public final class WriteProber implements AutoCloseable {
         }
     }
 
-    private void write(Socket socket) throws IOException {
-        var in = new DataInputStream(socket.getInputStream());
-        ByteBuf hello = Unpooled.buffer(64);
-        Handshake.write(
-                hello,
-                new Handshake.ConnectRequest(0, TIMEOUT_MILLIS, 0, new byte[16], false, true));
+    private void write(RawConnection connection) throws IOException {
         long sent = System.nanoTime();
-        send(socket, hello);
-        if (Handshake.readResponse(frame(in)).timeoutMillis() <= 0) {
-            throw new IOException("no session");
-        }
+        var _ = RawSessions.open(connection, TIMEOUT_MILLIS);
         acknowledged(sent);
         if (ports.size() > 1) {
-            socket.setSoTimeout(TIMEOUT_MILLIS * 2 / 3);
+            connection.socket().setSoTimeout(TIMEOUT_MILLIS * 2 / 3);
         }
         int xid = 1;
         call(
-                socket,
-                in,
+                connection,
                 xid,
                 new Request.Create(Request.CreateOp.CREATE, path, DATA, Acl.OPEN, 0, 0));
         while (!stopped) {
             sent = System.nanoTime();
-            if (call(socket, in, ++xid, new Request.SetData(path, DATA, -1)) == Code.OK.number()) {
+            if (call(connection, ++xid, new Request.SetData(path, DATA, -1)) == Code.OK.number()) {
                 acknowledged(sent);
             } else {
                 failed();
@@ -169,12 +149,8 @@ public final class WriteProber implements AutoCloseable {
     }
 
     /// Returns the error code.
-    private int call(Socket socket, DataInputStream in, int xid, Request request)
-            throws IOException {
-        ByteBuf frame = Unpooled.buffer(256);
-        ClientCodec.writeRequest(frame, xid, request);
-        send(socket, frame);
-        ClientCodec.ReplyHeader header = ClientCodec.readReplyHeader(frame(in));
+    private int call(RawConnection connection, int xid, Request request) throws IOException {
+        ClientCodec.ReplyHeader header = RawSessions.call(connection, xid, request);
         if (header.xid() != xid) {
             throw new IOException("an answer to " + header.xid() + " instead of " + xid);
         }
@@ -182,16 +158,6 @@ public final class WriteProber implements AutoCloseable {
             noteEpoch(header.zxid());
         }
         return header.err();
-    }
-
-    private static void send(Socket socket, ByteBuf frame) throws IOException {
-        frame.readBytes(socket.getOutputStream(), frame.readableBytes());
-    }
-
-    private static ByteBuf frame(DataInputStream in) throws IOException {
-        byte[] frame = new byte[in.readInt()];
-        in.readFully(frame);
-        return Unpooled.wrappedBuffer(frame);
     }
 
     /// Stops the thread once no request is pending or the connection is lost.

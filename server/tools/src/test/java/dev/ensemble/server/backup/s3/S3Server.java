@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /// An in-memory S3 store in this JVM (S3Proxy), which checks signatures, digests and parts as S3
-/// does. Clients reach it through a [Relay].
+/// does. Clients reach it through a [FaultyLink].
 public final class S3Server {
     public static final String BUCKET = "vault";
     static final String ID = "of-the-test";
@@ -20,7 +20,7 @@ public final class S3Server {
 
     private final BlobStore kept = new TransientNio2BlobStore();
     private final S3Proxy proxy;
-    private final Relay relay;
+    private final FaultyLink relay;
 
     /// Starts a store with an empty bucket.
     public S3Server() throws Exception {
@@ -32,11 +32,11 @@ public final class S3Server {
                         .awsAuthentication(AuthenticationType.AWS_V2_OR_V4, ID, KEY)
                         .build();
         proxy.start();
-        relay = new Relay(proxy.getPort());
+        relay = new FaultyLink(proxy.getPort());
     }
 
     /// Returns the relay between client and store.
-    public Relay relay() {
+    public FaultyLink relay() {
         return relay;
     }
 
