@@ -85,16 +85,13 @@ public final class FactsBuilder {
 
     private static Facts.VolumeState volume(
             String prefix, int myid, long requested, long capacity) {
+        return volume(prefix + (myid - 1), "claim-" + myid, myid - 1, requested, capacity);
+    }
+
+    private static Facts.VolumeState volume(
+            String pvc, String uid, int ordinal, long requested, long capacity) {
         return new Facts.VolumeState(
-                prefix + (myid - 1),
-                "claim-" + myid,
-                myid - 1,
-                requested,
-                capacity,
-                false,
-                null,
-                "standard",
-                false);
+                pvc, uid, ordinal, requested, capacity, false, null, "standard", false);
     }
 
     private Leadership leaderFacts(int myid) {
@@ -164,18 +161,50 @@ public final class FactsBuilder {
     }
 
     FactsBuilder unusedObserverVolume(int ordinal) {
-        spareOfObservers.add(
-                new Facts.VolumeState(
-                        "data-e-obs-" + ordinal,
-                        "claim-o",
-                        ordinal,
-                        GB,
-                        GB,
-                        false,
-                        null,
-                        "standard",
-                        false));
+        spareOfObservers.add(volume("data-e-obs-" + ordinal, "claim-o", ordinal, GB, GB));
         return this;
+    }
+
+    private static Member withReport(
+            Member m, @Nullable MemberReport report, @Nullable String unreachableReason) {
+        return new Member(
+                m.myid(),
+                m.name(),
+                m.pod(),
+                m.voter(),
+                m.learner(),
+                report,
+                unreachableReason,
+                m.volumes());
+    }
+
+    private static Member withVolumes(Member m, List<Facts.VolumeState> volumes) {
+        return new Member(
+                m.myid(),
+                m.name(),
+                m.pod(),
+                m.voter(),
+                m.learner(),
+                m.report(),
+                m.unreachableReason(),
+                volumes);
+    }
+
+    private static Facts.VolumeState withState(
+            Facts.VolumeState v,
+            boolean deleting,
+            @Nullable String storageClass,
+            boolean replacementRequested) {
+        return new Facts.VolumeState(
+                v.pvc(),
+                v.uid(),
+                v.ordinal(),
+                v.requestedBytes(),
+                v.capacityBytes(),
+                deleting,
+                null,
+                storageClass,
+                replacementRequested);
     }
 
     private static Member withPod(Member m, @Nullable PodState pod) {
@@ -200,17 +229,7 @@ public final class FactsBuilder {
                 new Facts.LearnerState(level, 0L),
                 new MemberReport("observer", true, "1", "hash", "0x1", List.of()),
                 null,
-                List.of(
-                        new Facts.VolumeState(
-                                "data-" + name,
-                                "claim-" + myid,
-                                myid - 101,
-                                GB,
-                                GB,
-                                false,
-                                null,
-                                "standard",
-                                false)));
+                List.of(volume("data-" + name, "claim-" + myid, myid - 101, GB, GB)));
     }
 
     /// Sets the number of voters that the spec asks for.
@@ -306,18 +325,7 @@ public final class FactsBuilder {
     }
 
     private FactsBuilder volumes(int myid, List<Facts.VolumeState> those) {
-        members.computeIfPresent(
-                myid,
-                (_, m) ->
-                        new Member(
-                                m.myid(),
-                                m.name(),
-                                m.pod(),
-                                m.voter(),
-                                m.learner(),
-                                m.report(),
-                                m.unreachableReason(),
-                                those));
+        members.computeIfPresent(myid, (_, m) -> withVolumes(m, those));
         return this;
     }
 
@@ -486,15 +494,10 @@ public final class FactsBuilder {
         members.computeIfPresent(
                 myid,
                 (_, m) ->
-                        new Member(
-                                m.myid(),
-                                m.name(),
-                                m.pod(),
-                                m.voter(),
-                                m.learner(),
+                        withReport(
+                                m,
                                 new MemberReport("looking", false, "1", "hash", "0x1", List.of()),
-                                null,
-                                m.volumes()));
+                                null));
         return this;
     }
 
@@ -503,35 +506,14 @@ public final class FactsBuilder {
         var warnings = List.of("member " + lower + " cannot reach member " + higher);
         var report = new MemberReport("follower", true, "1", "hash", "0x1", warnings);
         for (int myid : List.of(lower, higher)) {
-            members.computeIfPresent(
-                    myid,
-                    (_, m) ->
-                            new Member(
-                                    myid,
-                                    m.name(),
-                                    m.pod(),
-                                    m.voter(),
-                                    m.learner(),
-                                    report,
-                                    null,
-                                    m.volumes()));
+            members.computeIfPresent(myid, (_, m) -> withReport(m, report, null));
         }
         return this;
     }
 
     private FactsBuilder pod(int myid, UnaryOperator<PodState> change) {
         members.computeIfPresent(
-                myid,
-                (_, m) ->
-                        new Member(
-                                m.myid(),
-                                m.name(),
-                                m.pod() == null ? null : change.apply(m.pod()),
-                                m.voter(),
-                                m.learner(),
-                                m.report(),
-                                m.unreachableReason(),
-                                m.volumes()));
+                myid, (_, m) -> withPod(m, m.pod() == null ? null : change.apply(m.pod())));
         return this;
     }
 
@@ -570,12 +552,8 @@ public final class FactsBuilder {
         MemberReport said = Objects.requireNonNull(m.report());
         members.put(
                 myid,
-                new Member(
-                        myid,
-                        m.name(),
-                        m.pod(),
-                        m.voter(),
-                        m.learner(),
+                withReport(
+                        m,
                         new MemberReport(
                                 said.role(),
                                 said.formed(),
@@ -593,8 +571,7 @@ public final class FactsBuilder {
                                 null,
                                 null,
                                 null),
-                        m.unreachableReason(),
-                        m.volumes()));
+                        m.unreachableReason()));
         return this;
     }
 
@@ -642,12 +619,8 @@ public final class FactsBuilder {
         Member m = Objects.requireNonNull(members.get(myid));
         members.put(
                 myid,
-                new Member(
-                        myid,
-                        m.name(),
-                        m.pod(),
-                        m.voter(),
-                        m.learner(),
+                withReport(
+                        m,
                         new MemberReport(
                                 "follower",
                                 true,
@@ -660,25 +633,13 @@ public final class FactsBuilder {
                                 file,
                                 superUser,
                                 null),
-                        m.unreachableReason(),
-                        m.volumes()));
+                        m.unreachableReason()));
         return this;
     }
 
     /// Makes a member unreachable for the operator.
     public FactsBuilder unreachable(int myid) {
-        members.computeIfPresent(
-                myid,
-                (_, m) ->
-                        new Member(
-                                m.myid(),
-                                m.name(),
-                                m.pod(),
-                                m.voter(),
-                                m.learner(),
-                                null,
-                                "no response",
-                                m.volumes()));
+        members.computeIfPresent(myid, (_, m) -> withReport(m, null, "no response"));
         return this;
     }
 
@@ -738,68 +699,23 @@ public final class FactsBuilder {
 
     /// Gives a member a volume of another class.
     FactsBuilder storageClass(int myid, String name) {
-        return changeVolumes(
-                myid,
-                v ->
-                        new Facts.VolumeState(
-                                v.pvc(),
-                                v.uid(),
-                                v.ordinal(),
-                                v.requestedBytes(),
-                                v.capacityBytes(),
-                                v.deleting(),
-                                null,
-                                name,
-                                v.replacementRequested()));
+        return changeVolumes(myid, v -> withState(v, v.deleting(), name, v.replacementRequested()));
     }
 
     /// Annotates the PVCs of a member to have them replaced.
     public FactsBuilder replacementRequested(int myid) {
-        return changeVolumes(
-                myid,
-                v ->
-                        new Facts.VolumeState(
-                                v.pvc(),
-                                v.uid(),
-                                v.ordinal(),
-                                v.requestedBytes(),
-                                v.capacityBytes(),
-                                v.deleting(),
-                                null,
-                                v.storageClass(),
-                                true));
+        return changeVolumes(myid, v -> withState(v, v.deleting(), v.storageClass(), true));
     }
 
     FactsBuilder volumeDeleting(int myid) {
         return changeVolumes(
-                myid,
-                v ->
-                        new Facts.VolumeState(
-                                v.pvc(),
-                                v.uid(),
-                                v.ordinal(),
-                                v.requestedBytes(),
-                                v.capacityBytes(),
-                                true,
-                                null,
-                                v.storageClass(),
-                                v.replacementRequested()));
+                myid, v -> withState(v, true, v.storageClass(), v.replacementRequested()));
     }
 
     private FactsBuilder changeVolumes(int myid, UnaryOperator<Facts.VolumeState> change) {
         (myid > 100 ? observers : members)
                 .computeIfPresent(
-                        myid,
-                        (_, m) ->
-                                new Member(
-                                        m.myid(),
-                                        m.name(),
-                                        m.pod(),
-                                        m.voter(),
-                                        m.learner(),
-                                        m.report(),
-                                        m.unreachableReason(),
-                                        m.volumes().stream().map(change).toList()));
+                        myid, (_, m) -> withVolumes(m, m.volumes().stream().map(change).toList()));
         return this;
     }
 }

@@ -101,14 +101,7 @@ final class MirrorAdminTest {
         KeyPair key = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         Config config = config(key, FreePorts.take(), FreePorts.take());
         try (var leader = new ScriptedLeader();
-                MirrorNode mirror =
-                        MirrorNode.start(
-                                config,
-                                List.of(
-                                        new MirrorSource(
-                                                "127.0.0.1",
-                                                leader.quorumPort(),
-                                                leader.clientPort())))) {
+                MirrorNode mirror = mirrorOf(leader, config)) {
             HttpResponse<String> other = cut(mirror, token(key, "invoices"));
             assertEquals(401, other.statusCode());
             assertTrue(other.body().contains("this is orders"), other::body);
@@ -135,14 +128,7 @@ final class MirrorAdminTest {
         KeyPair key = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         Config config = config(key, FreePorts.take(), FreePorts.take());
         try (var leader = new ScriptedLeader();
-                MirrorNode mirror =
-                        MirrorNode.start(
-                                config,
-                                List.of(
-                                        new MirrorSource(
-                                                "127.0.0.1",
-                                                leader.quorumPort(),
-                                                leader.clientPort())))) {
+                MirrorNode mirror = mirrorOf(leader, config)) {
             Await.until("mirror", () -> mirror.follower().progress().reason() == null);
             try (var socket = new Socket(InetAddress.getLoopbackAddress(), mirror.adminPort())) {
                 socket.getOutputStream()
@@ -201,5 +187,10 @@ final class MirrorAdminTest {
                                     HttpResponse.BodyHandlers.ofString())
                             .body());
         }
+    }
+
+    private static MirrorNode mirrorOf(ScriptedLeader leader, Config config) throws Exception {
+        var source = new MirrorSource("127.0.0.1", leader.quorumPort(), leader.clientPort());
+        return MirrorNode.start(config, List.of(source));
     }
 }

@@ -23,16 +23,12 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.ClientInfo;
 import org.apache.zookeeper.data.Id;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -41,22 +37,7 @@ import java.util.stream.Collectors;
 
 /// ACLs and authentication: behaviors 93 to 119.
 @Timeout(600)
-final class AccessBehaviorTest {
-    @TempDir static Path directory;
-    private static TestedServer server;
-    private static ZooKeeper zk;
-
-    @BeforeAll
-    static void start() throws Exception {
-        server = TestedServer.start(directory);
-        zk = server.client();
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        server.close();
-    }
-
+final class AccessBehaviorTest extends OneServerFixture {
     private static ZooKeeper as(String user) throws Exception {
         ZooKeeper client = server.client();
         client.addAuthInfo("digest", bytes(user));

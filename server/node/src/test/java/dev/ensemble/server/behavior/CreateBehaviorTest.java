@@ -19,40 +19,20 @@ import dev.ensemble.server.model.Request.CreateOp;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
 /// Create and the rules for paths: behaviors 45 to 62.
 @Timeout(600)
-final class CreateBehaviorTest {
-    @TempDir static Path directory;
-    private static TestedServer server;
-    private static ZooKeeper zk;
-
-    @BeforeAll
-    static void start() throws Exception {
-        server = TestedServer.start(directory);
-        zk = server.client();
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        server.close();
-    }
-
+final class CreateBehaviorTest extends OneServerFixture {
     @Test
     @DisplayName("b45, b46: create returns the path, create2 the Stat as well")
     void pathAndStat() throws Exception {

@@ -26,16 +26,12 @@ import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,22 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Delete, setData, Stats, children and versions: behaviors 63 to 92.
 @Timeout(600)
-final class DataBehaviorTest {
-    @TempDir static Path directory;
-    private static TestedServer server;
-    private static ZooKeeper zk;
-
-    @BeforeAll
-    static void start() throws Exception {
-        server = TestedServer.start(directory);
-        zk = server.client();
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        server.close();
-    }
-
+final class DataBehaviorTest extends OneServerFixture {
     // Delete.
 
     @Test

@@ -30,14 +30,10 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -48,22 +44,7 @@ import java.util.stream.IntStream;
 /// Multi and multiRead (behaviors 197 to 214), sync and the order of replies (230 to 236).
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
-final class MultiBehaviorTest {
-    @TempDir static Path directory;
-    private static TestedServer server;
-    private static ZooKeeper zk;
-
-    @BeforeAll
-    static void start() throws Exception {
-        server = TestedServer.start(directory);
-        zk = server.client();
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        server.close();
-    }
-
+final class MultiBehaviorTest extends OneServerFixture {
     private static Op creation(String path) {
         return Op.create(path, new byte[0], TestAcls.OPEN, CreateMode.PERSISTENT);
     }

@@ -26,36 +26,17 @@ import org.apache.zookeeper.StatsTrack;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.cli.SetQuotaCommand;
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.nio.file.Path;
 import java.util.List;
 
 /// Quotas, containers and TTL nodes: behaviors 132 to 145 and 215 to 227.
 @Timeout(600)
-final class QuotaBehaviorTest {
-    @TempDir static Path directory;
-    private static TestedServer server;
-    private static ZooKeeper zk;
-
-    @BeforeAll
-    static void start() throws Exception {
-        server = TestedServer.start(directory);
-        zk = server.client();
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        server.close();
-    }
-
+final class QuotaBehaviorTest extends OneServerFixture {
     /// Sets a quota with ZooKeeper's own tool.
     private static void limit(String path, long bytes, long count, long hardBytes, long hardCount)
             throws Exception {

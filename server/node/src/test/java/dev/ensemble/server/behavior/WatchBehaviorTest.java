@@ -22,45 +22,30 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher.WatcherType;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /// Watches: behaviors 148 to 196.
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
-final class WatchBehaviorTest {
-    @TempDir static Path directory;
-    private static TestedServer server;
+final class WatchBehaviorTest extends OneServerFixture {
 
-    /// Client that makes the changes.
-    private static ZooKeeper zk;
-
-    /// Client that has the watches.
+    /// Client that has the watches; `zk` makes the changes.
     private static ZooKeeper watcher;
 
     private static Events events;
     private String top = "";
 
     @BeforeAll
-    static void start() throws Exception {
-        server = TestedServer.start(directory);
-        zk = server.client();
+    static void connectWatcher() throws Exception {
         events = new Events();
         watcher = server.client(events);
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        server.close();
     }
 
     @BeforeEach

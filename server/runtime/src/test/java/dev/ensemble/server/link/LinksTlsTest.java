@@ -16,7 +16,6 @@ import dev.ensemble.server.tls.TlsSettings;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
-import dev.ensemble.server.zab.liveness.StartCounters;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,8 +24,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +34,7 @@ import java.util.concurrent.TimeUnit;
 /// TLS between members: accepted certificates, and the reasons for rejecting others.
 @Timeout(600)
 final class LinksTlsTest {
-    private static final InetSocketAddress ANY_PORT =
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
     private static final String HERE = "ip:127.0.0.1";
 
     @TempDir private Path directory = Path.of("");
@@ -78,36 +74,10 @@ final class LinksTlsTest {
                             "r");
             links =
                     new Links(
-                            new Links.Options(
-                                    ANY_PORT,
-                                    1 << 20,
-                                    64 << 20,
-                                    Links.Timing.DEFAULT,
-                                    null,
-                                    StartCounters.NONE),
+                            TestReceiver.options(1 << 20),
                             new LinkCodec(new DeletePayloads()),
                             () -> hello,
-                            new Links.Receiver() {
-                                @Override
-                                public long turns() {
-                                    return 1;
-                                }
-
-                                @Override
-                                public boolean take(List<Event> batch) {
-                                    return events.addAll(batch);
-                                }
-
-                                @Override
-                                public void requestFailed(String kind, Throwable cause) {
-                                    throw new AssertionError(kind, cause);
-                                }
-
-                                @Override
-                                public void failed(Throwable cause) {
-                                    throw new AssertionError(cause);
-                                }
-                            },
+                            new TestReceiver(events::add),
                             (channel, learner, _, _) -> {
                                 fetchers.add(learner);
                                 var _ = channel.close();

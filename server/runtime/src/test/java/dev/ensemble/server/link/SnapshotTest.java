@@ -18,9 +18,7 @@ import dev.ensemble.server.testkit.Relay;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
-import dev.ensemble.server.zab.liveness.StartCounters;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +31,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -62,40 +59,13 @@ final class SnapshotTest {
     @BeforeEach
     void startLeader() throws IOException {
         tree = treeOf(3000, 700);
-        var receiver =
-                new Links.Receiver() {
-                    @Override
-                    public long turns() {
-                        return 1;
-                    }
 
-                    @Override
-                    public boolean take(List<Event> events) {
-                        return true;
-                    }
-
-                    @Override
-                    public void requestFailed(String kind, Throwable cause) {
-                        throw new AssertionError(kind, cause);
-                    }
-
-                    @Override
-                    public void failed(Throwable cause) {
-                        throw new AssertionError(cause);
-                    }
-                };
         leader =
                 new Links(
-                        new Links.Options(
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                                MAX_FRAME,
-                                64 << 20,
-                                Links.Timing.DEFAULT,
-                                null,
-                                StartCounters.NONE),
+                        TestReceiver.options(MAX_FRAME),
                         new LinkCodec(new DeletePayloads()),
                         () -> LEADER,
-                        receiver,
+                        new TestReceiver(_ -> {}),
                         new SnapshotSender(101, new Promised()));
     }
 

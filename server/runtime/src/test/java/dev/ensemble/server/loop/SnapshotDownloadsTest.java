@@ -8,6 +8,7 @@ import dev.ensemble.server.link.LinkCodec;
 import dev.ensemble.server.link.Links;
 import dev.ensemble.server.link.SnapshotFetch;
 import dev.ensemble.server.link.SnapshotSender;
+import dev.ensemble.server.link.TestReceiver;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.MemberIdentity;
@@ -25,7 +26,6 @@ import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
-import dev.ensemble.server.zab.liveness.StartCounters;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,36 +93,10 @@ final class SnapshotDownloadsTest {
         learnerNeeds.keepSnapshot(2, EPOCH, tree);
         leader =
                 new Links(
-                        new Links.Options(
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                                MAX_FRAME,
-                                64 << 20,
-                                Links.Timing.DEFAULT,
-                                null,
-                                StartCounters.NONE),
+                        TestReceiver.options(MAX_FRAME),
                         new LinkCodec(new TxnCodec()),
                         () -> LEADER,
-                        new Links.Receiver() {
-                            @Override
-                            public long turns() {
-                                return 1;
-                            }
-
-                            @Override
-                            public boolean take(List<Event> events) {
-                                return true;
-                            }
-
-                            @Override
-                            public void requestFailed(String kind, Throwable cause) {
-                                throw new AssertionError(kind, cause);
-                            }
-
-                            @Override
-                            public void failed(Throwable cause) {
-                                throw new AssertionError(cause);
-                            }
-                        },
+                        new TestReceiver(_ -> {}),
                         new SnapshotSender(101, learnerNeeds::promisedTree),
                         PeerTls.NONE);
     }

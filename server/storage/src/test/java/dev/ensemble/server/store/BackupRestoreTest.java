@@ -85,23 +85,12 @@ final class BackupRestoreTest {
     }
 
     private BackupRestore restorer(CrashingDisk disk) {
-        return new BackupRestore(
-                disk,
-                directory -> FileCheckpointEngine.open(disk, directory),
-                SMALL,
-                ids::nextLong);
+        return new BackupRestore(disk, FileCheckpointEngine.on(disk), SMALL, ids::nextLong);
     }
 
     private Store open(CrashingDisk disk, @Nullable QuorumLossRecovery recovery)
             throws IOException {
-        return Store.open(
-                disk,
-                directory -> FileCheckpointEngine.open(disk, directory),
-                4,
-                HashKey.KNOWN,
-                SMALL,
-                recovery,
-                ids::nextLong);
+        return TestStores.open(disk, 4, SMALL, recovery, ids);
     }
 
     private static void assertRestored(RecoveredData found, Tree backup) {
@@ -145,14 +134,7 @@ final class BackupRestoreTest {
         var all = QuorumConfig.declared("", List.of(line(1), line(2), line(3)));
         var target = new BackupRestore.Target("copy", line(myid), 9, null, true, all);
         restorer(disk).restore(backup, target, time);
-        try (Store store =
-                Store.open(
-                        disk,
-                        directory -> FileCheckpointEngine.open(disk, directory),
-                        myid,
-                        HashKey.KNOWN,
-                        SMALL,
-                        ids::nextLong)) {
+        try (Store store = TestStores.open(disk, myid, SMALL, ids)) {
             return store.recovered();
         }
     }

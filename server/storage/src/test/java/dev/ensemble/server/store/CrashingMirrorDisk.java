@@ -1,7 +1,6 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.store.disk.StoreOptions;
-import dev.ensemble.server.tree.HashKey;
 
 import java.io.IOException;
 import java.util.Random;
@@ -39,24 +38,12 @@ public final class CrashingMirrorDisk {
     }
 
     public MirrorStore openMirror() throws IOException {
-        return MirrorStore.open(
-                disk,
-                directory -> FileCheckpointEngine.open(disk, directory),
-                HashKey.KNOWN,
-                SMALL,
-                random::nextLong);
+        return TestStores.openMirror(disk, SMALL, random);
     }
 
     /// Returns the data with which a member starts.
     public RecoveredData openMember(int myid) throws IOException {
-        try (Store store =
-                Store.open(
-                        disk,
-                        directory -> FileCheckpointEngine.open(disk, directory),
-                        myid,
-                        HashKey.KNOWN,
-                        SMALL,
-                        random::nextLong)) {
+        try (Store store = TestStores.open(disk, myid, SMALL, random)) {
             return store.recovered();
         }
     }

@@ -9,13 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.ensemble.server.codec.TxnCodec;
-import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.MemberIdentity;
-import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
-import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.DiskClone.Outcome;
 import dev.ensemble.server.store.disk.Disk;
@@ -79,38 +74,17 @@ final class DiskCloneTest {
     private static DiskCopy write(DiskCopy at, String ensemble, int znodes, int checkpoint)
             throws IOException, InterruptedException {
         try (Store store = open(at, 2)) {
-            RecoveredData found = store.recovered();
-            LogWriter writer =
-                    store.startLog(
-                            new LogWriter.Listener() {
-                                @Override
-                                public void persisted(long operationId) {}
-
-                                @Override
-                                public void failed(Throwable cause) {
-                                    throw new AssertionError(cause);
-                                }
-                            });
             MemberIdentity identity =
-                    found.identity().withState(MemberIdentity.State.MEMBER, ensemble, Map.of());
-            writer.submit(1, new DiskOp.StoreIdentity(identity));
-            writer.submit(2, new DiskOp.StoreEpochs(ACCEPTED_EPOCH, 1));
-            Tree tree = Tree.initial();
-            for (int i = 1; i <= znodes; i++) {
-                var create = new Txn.Create("/z" + i, new byte[i], Acl.OPEN, 0);
-                Payload payload = new TxnCodec().encode(new TxnHeader(0, 1, 1, i, 1000), create);
-                long zxid = Zxid.of(1, i);
-                if (zxid > found.logEnd()) {
-                    writer.submit(2 + i, new DiskOp.Append(zxid, payload, zxid - 1));
-                }
-                if (i <= checkpoint) {
-                    tree = tree.apply(zxid, payload.header(), create).tree();
-                }
-            }
-            writer.close();
-            if (checkpoint > 0) {
-                store.flush(tree);
-            }
+                    store.recovered()
+                            .identity()
+                            .withState(MemberIdentity.State.MEMBER, ensemble, Map.of());
+            TestStores.writeZnodes(
+                    store,
+                    1,
+                    znodes,
+                    checkpoint,
+                    new DiskOp.StoreIdentity(identity),
+                    new DiskOp.StoreEpochs(ACCEPTED_EPOCH, 1));
         }
         return at;
     }

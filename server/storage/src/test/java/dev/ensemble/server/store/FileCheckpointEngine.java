@@ -29,6 +29,10 @@ public final class FileCheckpointEngine implements CheckpointEngine {
         this.directory = directory;
     }
 
+    public static CheckpointEngine.Opener on(Disk disk) {
+        return directory -> open(disk, directory);
+    }
+
     public static FileCheckpointEngine open(Disk disk, String directory) throws IOException {
         var engine = new FileCheckpointEngine(disk, directory);
         disk.makeDirectory(directory);

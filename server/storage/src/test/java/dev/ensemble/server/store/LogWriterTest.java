@@ -72,13 +72,7 @@ final class LogWriterTest {
     }
 
     private Store open(StoreOptions options) throws IOException {
-        return Store.open(
-                disk,
-                directory -> FileCheckpointEngine.open(disk, directory),
-                1,
-                HashKey.KNOWN,
-                options,
-                new Random(1)::nextLong);
+        return TestStores.open(disk, 1, options, new Random(1));
     }
 
     private DiskOp append(long counter) {

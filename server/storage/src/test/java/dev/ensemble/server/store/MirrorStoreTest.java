@@ -11,7 +11,6 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
-import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 
 import org.junit.jupiter.api.Test;
@@ -34,23 +33,11 @@ final class MirrorStoreTest {
     private final Random ids = new Random(1);
 
     private MirrorStore open(CrashingDisk disk) throws IOException {
-        return MirrorStore.open(
-                disk,
-                directory -> FileCheckpointEngine.open(disk, directory),
-                HashKey.KNOWN,
-                SMALL,
-                ids::nextLong);
+        return TestStores.openMirror(disk, SMALL, ids);
     }
 
     private Store openMember(CrashingDisk disk) throws IOException {
-        return Store.open(
-                disk,
-                directory -> FileCheckpointEngine.open(disk, directory),
-                4,
-                HashKey.KNOWN,
-                SMALL,
-                null,
-                ids::nextLong);
+        return TestStores.open(disk, 4, SMALL, null, ids);
     }
 
     /// Completes the remaining steps, from any state in which a crash may have left the directory.

@@ -20,7 +20,6 @@ import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.Segment;
-import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.zab.DiskOp;
 
 import org.jspecify.annotations.Nullable;
@@ -46,14 +45,7 @@ final class QuorumLossRecoveryTest {
     private CrashingDisk disk = new CrashingDisk();
 
     private Store open(@Nullable QuorumLossRecovery recovery) throws IOException {
-        return Store.open(
-                disk,
-                directory -> FileCheckpointEngine.open(disk, directory),
-                1,
-                HashKey.KNOWN,
-                SMALL,
-                recovery,
-                ids::nextLong);
+        return TestStores.open(disk, 1, SMALL, recovery, ids);
     }
 
     private static DiskOp append(long zxid, Txn txn) {

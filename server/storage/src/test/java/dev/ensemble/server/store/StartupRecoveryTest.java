@@ -19,7 +19,6 @@ import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogFormat;
 import dev.ensemble.server.store.log.Segment;
-import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.liveness.StartCounters;
@@ -48,13 +47,7 @@ final class StartupRecoveryTest {
     private StoreOptions options = SMALL;
 
     private Store open(int myid) throws IOException {
-        return Store.open(
-                disk,
-                directory -> FileCheckpointEngine.open(disk, directory),
-                myid,
-                HashKey.KNOWN,
-                options,
-                ids::nextLong);
+        return TestStores.open(disk, myid, options, ids);
     }
 
     private int segments() {

@@ -22,7 +22,6 @@ import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.history.HistoryView;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.state.SnapshotReceiver;
-import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
@@ -108,14 +107,7 @@ final class StoreModel {
     /// Opens a disk and compares its data with the expected moments.
     void open(CrashingDisk disk) throws IOException {
         var ids = new Random(random.nextLong());
-        store =
-                Store.open(
-                        disk,
-                        directory -> FileCheckpointEngine.open(disk, directory),
-                        MYID,
-                        HashKey.KNOWN,
-                        SMALL,
-                        ids::nextLong);
+        store = TestStores.open(disk, MYID, SMALL, ids);
         RecoveredData found = store.recovered();
         assertEquals(List.of(), found.warnings());
         assertTrue(found.identity().starts() > starts, "starts must grow");

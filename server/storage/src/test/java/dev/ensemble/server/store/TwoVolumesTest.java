@@ -6,18 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.codec.TxnCodec;
-import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.MemberIdentity;
-import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
-import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
-import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
 
 import org.jspecify.annotations.Nullable;
@@ -32,8 +26,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -62,21 +54,9 @@ final class TwoVolumesTest {
 
     /// Writes the data of a member with five transactions and a checkpoint at the third.
     private MemberIdentity write(String state, String log, int myid) throws Exception {
-        List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
-        var listener =
-                new LogWriter.Listener() {
-                    @Override
-                    public void persisted(long operationId) {}
-
-                    @Override
-                    public void failed(Throwable cause) {
-                        failures.add(cause);
-                    }
-                };
-        MemberIdentity identity;
         try (Store store = open(state, log, myid)) {
             MemberIdentity blank = store.recovered().identity();
-            identity =
+            var identity =
                     new MemberIdentity(
                             MemberIdentity.State.MEMBER,
                             "e",
@@ -84,27 +64,15 @@ final class TwoVolumesTest {
                             blank.incarnation(),
                             blank.starts(),
                             Map.of());
-            LogWriter writer = store.startLog(listener);
-            writer.submit(1, new DiskOp.StoreIdentity(identity));
-            writer.submit(2, new DiskOp.StoreEpochs(1, 1));
-            Tree tree = Tree.initial();
-            for (int i = 1; i <= 5; i++) {
-                Payload payload =
-                        new TxnCodec()
-                                .encode(
-                                        new TxnHeader(0, 1, 1, i, 1000),
-                                        new Txn.Create("/z" + i, new byte[i], Acl.OPEN, 0));
-                long zxid = Zxid.of(1, i);
-                writer.submit(2 + i, new DiskOp.Append(zxid, payload, Zxid.of(1, i - 1)));
-                if (i <= 3) {
-                    tree = tree.apply(zxid, payload.header(), payload.txn()).tree();
-                }
-            }
-            writer.close();
-            store.flush(tree);
+            TestStores.writeZnodes(
+                    store,
+                    1,
+                    5,
+                    3,
+                    new DiskOp.StoreIdentity(identity),
+                    new DiskOp.StoreEpochs(1, 1));
+            return identity;
         }
-        assertEquals(List.of(), failures);
-        return identity;
     }
 
     private List<String> names(String of) throws IOException {

@@ -3,18 +3,12 @@ package dev.ensemble.server.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.codec.TxnCodec;
-import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Payload;
-import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.Store;
+import dev.ensemble.server.store.TestStores;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.testkit.Repository;
 import dev.ensemble.server.tree.HashKey;
-import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 
 final class InspectTest {
@@ -44,37 +37,9 @@ final class InspectTest {
     @BeforeEach
     void write() throws Exception {
         data = parent.resolve("data");
-        List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
         try (Store store = Store.open(data, 4, HashKey.KNOWN, StoreOptions.DEFAULT)) {
-            LogWriter log =
-                    store.startLog(
-                            new LogWriter.Listener() {
-                                @Override
-                                public void persisted(long ticket) {}
-
-                                @Override
-                                public void failed(Throwable cause) {
-                                    failures.add(cause);
-                                }
-                            });
-            log.submit(1, new DiskOp.StoreEpochs(1, 1));
-            Tree tree = Tree.initial();
-            for (int i = 1; i <= 5; i++) {
-                Payload payload =
-                        new TxnCodec()
-                                .encode(
-                                        new TxnHeader(0, 4, 1, i, 1000),
-                                        new Txn.Create("/z" + i, new byte[i], Acl.OPEN, 0));
-                long zxid = Zxid.of(1, i);
-                log.submit(1 + i, new DiskOp.Append(zxid, payload, Zxid.of(1, i - 1)));
-                if (i <= 3) {
-                    tree = tree.apply(zxid, payload.header(), payload.txn()).tree();
-                }
-            }
-            log.close();
-            store.flush(tree);
+            TestStores.writeZnodes(store, 4, 5, 3, new DiskOp.StoreEpochs(1, 1));
         }
-        assertEquals(List.of(), failures);
     }
 
     private int inspect(String... arguments) {

@@ -9,11 +9,10 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.CrashingDisk;
 import dev.ensemble.server.store.DiskOperations;
-import dev.ensemble.server.store.FileCheckpointEngine;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.TestStoreOptions;
+import dev.ensemble.server.store.TestStores;
 import dev.ensemble.server.store.disk.StoreOptions;
-import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.zab.DiskOp;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -37,14 +36,7 @@ final class LogReaderTest {
 
     @BeforeEach
     void open() throws IOException {
-        store =
-                Store.open(
-                        disk,
-                        directory -> FileCheckpointEngine.open(disk, directory),
-                        1,
-                        HashKey.KNOWN,
-                        SMALL,
-                        new Random(1)::nextLong);
+        store = TestStores.open(disk, 1, SMALL, new Random(1));
     }
 
     private void append(long from, long to) throws IOException {
