@@ -20,6 +20,7 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.certificates.CertificateIssuer;
+import dev.ensemble.operator.controller.ManualClock;
 import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.kube.RetryBackoff;
@@ -44,10 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -306,30 +305,11 @@ final class SimulationTest {
                 "a record that is forgotten went unnoticed");
     }
 
-    private static final class SimulatedClock extends Clock {
-        private Instant now = BEGIN;
-
-        @Override
-        public ZoneId getZone() {
-            return ZoneOffset.UTC;
-        }
-
-        @Override
-        public Clock withZone(ZoneId zone) {
-            return this;
-        }
-
-        @Override
-        public Instant instant() {
-            return now;
-        }
-    }
-
     private static final class History {
         private final long seed;
         private final Random random;
         private final Mutation mutation;
-        private final SimulatedClock clock = new SimulatedClock();
+        private final ManualClock clock = new ManualClock(BEGIN);
         private final SimulatedEnsemble servers;
         private final SimulatedCluster cluster;
         private Ensemble resource = new Ensemble();
@@ -849,8 +829,8 @@ final class SimulationTest {
         }
 
         private void turn() {
-            clock.now = clock.now.plusSeconds(TURN_SECONDS);
-            cluster.setTime(clock.now.toString());
+            clock.advance(Duration.ofSeconds(TURN_SECONDS));
+            cluster.setTime(clock.instant().toString());
             cluster.hibernate = hibernate || cluster.size() == 0;
             cluster.mayDisrupt = !(manual && !approved) && !window;
             cluster.windowOpen = !window;
@@ -953,7 +933,7 @@ final class SimulationTest {
         }
 
         private void log(String line) {
-            diary.addLast(clock.now.toString().substring(11, 19) + " " + line);
+            diary.addLast(clock.instant().toString().substring(11, 19) + " " + line);
             if (diary.size() > 60) {
                 diary.removeFirst();
             }

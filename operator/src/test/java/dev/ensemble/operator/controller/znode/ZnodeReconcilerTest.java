@@ -20,6 +20,7 @@ import dev.ensemble.operator.api.EnsembleZnodeStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.StatusCondition;
 import dev.ensemble.operator.controller.Environment;
+import dev.ensemble.operator.controller.ManualClock;
 import dev.ensemble.operator.controller.TestContext;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
@@ -49,12 +50,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.net.URI;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -80,27 +77,8 @@ final class ZnodeReconcilerTest {
     private KubernetesMockServer server;
 
     private final FakeLeader leader = new FakeLeader();
-    private final ManualClock clock = new ManualClock();
+    private final ManualClock clock = new ManualClock(Instant.parse("2026-01-31T12:00:00Z"));
     private @Nullable ZnodeReconciler reconciler;
-
-    private static final class ManualClock extends Clock {
-        private Instant now = Instant.parse("2026-01-31T12:00:00Z");
-
-        @Override
-        public Instant instant() {
-            return now;
-        }
-
-        @Override
-        public ZoneId getZone() {
-            return ZoneOffset.UTC;
-        }
-
-        @Override
-        public Clock withZone(ZoneId zone) {
-            return InstantSource.system().withZone(zone);
-        }
-    }
 
     /// Three members in sync, of which the last one leads.
     private static final class FakeLeader implements ReadOnlyEnsembleClient, ZnodeClient {
@@ -332,7 +310,7 @@ final class ZnodeReconcilerTest {
         create(", \"overlap\": \"1h\"");
         assertEquals("Provided", reconcile());
         String first = secret().get("password");
-        clock.now = clock.now.plus(Duration.ofDays(9));
+        clock.advance(Duration.ofDays(9));
         assertEquals("Provided", reconcile());
         assertEquals(false, leader.registrations.getLast().keepOthers(), "no old password is left");
 
@@ -354,7 +332,7 @@ final class ZnodeReconcilerTest {
                 "repeated with the same password");
         assertTrue(leader.registrations.getLast().keepOthers());
 
-        clock.now = clock.now.plus(Duration.ofHours(1));
+        clock.advance(Duration.ofHours(1));
         assertEquals("Provided", reconcile());
         assertEquals(List.of(digest(second)), lastDigests());
         assertEquals(false, leader.registrations.getLast().keepOthers());
@@ -504,7 +482,7 @@ final class ZnodeReconcilerTest {
 
     /// Returns the reason after the next full check.
     private String reconcileLater() {
-        clock.now = clock.now.plus(Duration.ofHours(1));
+        clock.advance(Duration.ofHours(1));
         return reconcile();
     }
 

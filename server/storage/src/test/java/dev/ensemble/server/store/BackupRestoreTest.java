@@ -182,13 +182,7 @@ final class BackupRestoreTest {
         Tree backup = tree(10);
         long operations = run(backup, Long.MAX_VALUE, loss);
         assertTrue(operations > 30, "too little work: " + operations);
-        for (long at = 0; at < operations; at++) {
-            try {
-                run(backup, at, loss);
-            } catch (AssertionError | Exception e) {
-                throw new AssertionError("crash before operation " + at + ", " + loss, e);
-            }
-        }
+        CrashingDisk.crashBeforeEach(operations, loss, at -> run(backup, at, loss));
     }
 
     private long run(Tree backup, long crashAfter, CrashingDisk.Loss loss) throws Exception {
@@ -231,13 +225,7 @@ final class BackupRestoreTest {
     void crashWhileRestoringOverExistingData(CrashingDisk.Loss loss) throws Exception {
         Tree backup = tree(10);
         long operations = runInPlace(backup, Long.MAX_VALUE, loss);
-        for (long at = 0; at < operations; at++) {
-            try {
-                runInPlace(backup, at, loss);
-            } catch (AssertionError | Exception e) {
-                throw new AssertionError("crash before operation " + at + ", " + loss, e);
-            }
-        }
+        CrashingDisk.crashBeforeEach(operations, loss, at -> runInPlace(backup, at, loss));
     }
 
     private long runInPlace(Tree backup, long crashAfter, CrashingDisk.Loss loss) throws Exception {

@@ -441,4 +441,20 @@ public final class CrashingDisk implements Disk {
         @Override
         public void close() {}
     }
+
+    /// Work with a crash before one of its disk operations.
+    interface CrashedRun {
+        void run(long crashAfter) throws Exception;
+    }
+
+    /// Repeats work with a crash before each operation, and names the operation if it fails.
+    static void crashBeforeEach(long operations, Loss loss, CrashedRun work) {
+        for (long at = 0; at < operations; at++) {
+            try {
+                work.run(at);
+            } catch (AssertionError | Exception e) {
+                throw new AssertionError("crash before operation " + at + ", " + loss, e);
+            }
+        }
+    }
 }

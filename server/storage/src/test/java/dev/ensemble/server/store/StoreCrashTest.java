@@ -34,13 +34,7 @@ final class StoreCrashTest {
     void crashBeforeEveryOperation(CrashingDisk.Loss loss) throws Exception {
         long operations = run(Long.MAX_VALUE, loss);
         assertTrue(operations > 150, "too little work: " + operations);
-        for (long at = 0; at < operations; at++) {
-            try {
-                run(at, loss);
-            } catch (AssertionError | Exception e) {
-                throw new AssertionError("crash before operation " + at + ", " + loss, e);
-            }
-        }
+        CrashingDisk.crashBeforeEach(operations, loss, at -> run(at, loss));
     }
 
     /// Returns the number of disk operations.
@@ -112,13 +106,7 @@ final class StoreCrashTest {
     void crashOnFullDisk(CrashingDisk.Loss loss) throws Exception {
         long operations = runFull(Long.MAX_VALUE, loss);
         assertTrue(operations > 40, "too little work: " + operations);
-        for (long at = 0; at < operations; at++) {
-            try {
-                runFull(at, loss);
-            } catch (AssertionError | Exception e) {
-                throw new AssertionError("crash before operation " + at + ", " + loss, e);
-            }
-        }
+        CrashingDisk.crashBeforeEach(operations, loss, at -> runFull(at, loss));
     }
 
     /// Returns the number of disk operations on the full disk.

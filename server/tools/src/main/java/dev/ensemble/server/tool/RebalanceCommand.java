@@ -12,12 +12,10 @@ import dev.ensemble.server.text.Table;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.common.AdminClient;
 import dev.ensemble.server.tool.common.AdminCommand;
-import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -39,7 +37,7 @@ import java.util.stream.Collectors;
                     + " evenly in the end, otherwise 1."
         },
         mixinStandardHelpOptions = true)
-public final class RebalanceCommand implements AdminCommand {
+public final class RebalanceCommand extends AdminCommand {
     private static final Duration POLL = Duration.ofMillis(250);
     private static final int POLLS_PER_PROGRESS_LINE = 20;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
@@ -56,13 +54,6 @@ public final class RebalanceCommand implements AdminCommand {
                             + ". A run can lose that many sessions. Default: 1 in 100, at most 100,"
                             + " and only one that has never reconnected.")
     private @Nullable Integer batch;
-
-    @Mixin private AdminOptions admin = new AdminOptions();
-
-    @Override
-    public AdminOptions admin() {
-        return admin;
-    }
 
     @Override
     public Integer call() {

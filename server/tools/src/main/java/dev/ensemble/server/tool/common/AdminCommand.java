@@ -1,12 +1,18 @@
 package dev.ensemble.server.tool.common;
 
+import picocli.CommandLine.Mixin;
+
 import java.util.concurrent.Callable;
 
 /// A command that queries an admin port. The kubectl plugin runs these through a port forward.
-public interface AdminCommand extends Callable<Integer> {
-    AdminOptions admin();
+public abstract class AdminCommand implements Callable<Integer> {
+    @Mixin protected AdminOptions admin = new AdminOptions();
+
+    public final AdminOptions admin() {
+        return admin;
+    }
 
     /// Returns the exit code.
     @Override
-    Integer call();
+    public abstract Integer call();
 }

@@ -6,12 +6,10 @@ import dev.ensemble.server.http.Json;
 import dev.ensemble.server.text.Text;
 import dev.ensemble.server.tool.common.AdminClient;
 import dev.ensemble.server.tool.common.AdminCommand;
-import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,7 +21,7 @@ import java.util.List;
         name = "diff",
         mixinStandardHelpOptions = true,
         description = "Shows how a znode and all znodes below it differ from an earlier time.")
-public final class DiffCommand implements AdminCommand {
+public final class DiffCommand extends AdminCommand {
     private static final int MAX_PAGE = 500;
     private static final int JSON_VALUE_BYTES = 64 << 10;
 
@@ -47,13 +45,6 @@ public final class DiffCommand implements AdminCommand {
             paramLabel = "N",
             description = "How many znodes to show; 1000 by default.")
     private int limit = 1000;
-
-    @Mixin private AdminOptions admin = new AdminOptions();
-
-    @Override
-    public AdminOptions admin() {
-        return admin;
-    }
 
     @Override
     public Integer call() {

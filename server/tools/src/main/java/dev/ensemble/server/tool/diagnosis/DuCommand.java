@@ -5,12 +5,10 @@ import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.text.Table;
 import dev.ensemble.server.tool.common.AdminClient;
 import dev.ensemble.server.tool.common.AdminCommand;
-import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,7 +22,7 @@ import java.util.function.DoubleFunction;
                 "Shows the largest subtrees below a znode, and which have grown or shrunk in the"
                         + " last 15 minutes.",
         mixinStandardHelpOptions = true)
-public final class DuCommand implements AdminCommand {
+public final class DuCommand extends AdminCommand {
     @Parameters(arity = "0..1", paramLabel = "PATH", description = "The znode; / by default.")
     private String path = "/";
 
@@ -45,13 +43,6 @@ public final class DuCommand implements AdminCommand {
             paramLabel = "N",
             description = "The number of children, up to 1000; 20 by default.")
     private int limit = 20;
-
-    @Mixin private AdminOptions admin = new AdminOptions();
-
-    @Override
-    public AdminOptions admin() {
-        return admin;
-    }
 
     @Override
     public Integer call() {

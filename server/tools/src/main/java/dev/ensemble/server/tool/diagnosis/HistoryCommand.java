@@ -7,12 +7,10 @@ import dev.ensemble.server.text.Table;
 import dev.ensemble.server.text.Text;
 import dev.ensemble.server.tool.common.AdminClient;
 import dev.ensemble.server.tool.common.AdminCommand;
-import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,7 +24,7 @@ import java.util.List;
         description =
                 "Shows the changes of a znode, newest first: when, who, from where, and the value"
                         + " before and after.")
-public final class HistoryCommand implements AdminCommand {
+public final class HistoryCommand extends AdminCommand {
     private static final int MAX_PAGE = 500;
     private static final int SHOWN_CHARS = 32;
 
@@ -52,13 +50,6 @@ public final class HistoryCommand implements AdminCommand {
             paramLabel = "N",
             description = "How many changes to show; 50 by default.")
     private int limit = 50;
-
-    @Mixin private AdminOptions admin = new AdminOptions();
-
-    @Override
-    public AdminOptions admin() {
-        return admin;
-    }
 
     @Override
     public Integer call() {

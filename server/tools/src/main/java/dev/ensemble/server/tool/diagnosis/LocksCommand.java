@@ -6,10 +6,8 @@ import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.text.Table;
 import dev.ensemble.server.tool.common.AdminClient;
 import dev.ensemble.server.tool.common.AdminCommand;
-import dev.ensemble.server.tool.common.AdminOptions;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,7 +24,7 @@ import java.util.List;
                     + " their znodes."
         },
         mixinStandardHelpOptions = true)
-public final class LocksCommand implements AdminCommand {
+public final class LocksCommand extends AdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "PATH",
@@ -43,13 +41,6 @@ public final class LocksCommand implements AdminCommand {
             paramLabel = "N",
             description = "The number of locks, up to 200; 20 by default.")
     private int limit = 20;
-
-    @Mixin private AdminOptions admin = new AdminOptions();
-
-    @Override
-    public AdminOptions admin() {
-        return admin;
-    }
 
     @Override
     public Integer call() {

@@ -8,12 +8,10 @@ import dev.ensemble.server.text.Text;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.common.AdminClient;
 import dev.ensemble.server.tool.common.AdminCommand;
-import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,7 +34,7 @@ import java.util.stream.Collectors;
             "In a terminal it refreshes until you press Ctrl-C."
         },
         mixinStandardHelpOptions = true)
-public final class TopCommand implements AdminCommand {
+public final class TopCommand extends AdminCommand {
     private static final Duration REFRESH = Duration.ofSeconds(2);
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,5}) ([0-9]{1,5})");
 
@@ -74,13 +72,6 @@ public final class TopCommand implements AdminCommand {
             names = "--once",
             description = "Prints once and exits, as it does without a terminal or with -o json.")
     private boolean isOnce;
-
-    @Mixin private AdminOptions admin = new AdminOptions();
-
-    @Override
-    public AdminOptions admin() {
-        return admin;
-    }
 
     @Override
     public Integer call() {

@@ -9,12 +9,10 @@ import dev.ensemble.server.text.Text;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.common.AdminClient;
 import dev.ensemble.server.tool.common.AdminCommand;
-import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,7 +32,7 @@ import java.util.Objects;
             "Shows a plan first, and changes nothing until you confirm it in the terminal or with"
                     + " --approve. Exits with 1 if a step of the plan was skipped."
         })
-public final class UndoCommand implements AdminCommand {
+public final class UndoCommand extends AdminCommand {
     private static final int SHOWN_STEPS = 20;
 
     @Parameters(
@@ -65,13 +63,6 @@ public final class UndoCommand implements AdminCommand {
                     "Apply the plan with this id. Give the same PATH, --overwrite and --prune as"
                         + " for the plan. Repeat the command to continue after an interruption.")
     private @Nullable String approved;
-
-    @Mixin private AdminOptions admin = new AdminOptions();
-
-    @Override
-    public AdminOptions admin() {
-        return admin;
-    }
 
     @Override
     public Integer call() {

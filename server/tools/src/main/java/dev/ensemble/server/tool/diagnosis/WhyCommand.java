@@ -7,12 +7,10 @@ import dev.ensemble.server.diagnosis.api.Why;
 import dev.ensemble.server.text.Table;
 import dev.ensemble.server.tool.common.AdminClient;
 import dev.ensemble.server.tool.common.AdminCommand;
-import dev.ensemble.server.tool.common.AdminOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 import java.net.InetAddress;
@@ -30,7 +28,7 @@ import java.util.regex.Pattern;
             "Without an argument, lists the sessions that have expired recently."
         },
         mixinStandardHelpOptions = true)
-public final class WhyCommand implements AdminCommand {
+public final class WhyCommand extends AdminCommand {
     private static final Pattern SESSION = Pattern.compile("0[xX].*|-?[0-9]+");
 
     @Parameters(
@@ -40,13 +38,6 @@ public final class WhyCommand implements AdminCommand {
                     "A session id such as 0x100000001000002a, or the IP address or host name of a"
                             + " client.")
     private @Nullable String subject;
-
-    @Mixin private AdminOptions admin = new AdminOptions();
-
-    @Override
-    public AdminOptions admin() {
-        return admin;
-    }
 
     @Override
     public Integer call() {
