@@ -133,7 +133,7 @@ final class Conditions {
                             facts, inputs.obstacles().rotationWait(), Instant.parse(now));
             case SuperUserReady -> superUser();
             case MemoryHealthy -> MemoryCondition.of(facts);
-            case ClientsBalanced -> BalanceCondition.of(facts, inputs.rebalance(), inputs.name());
+            case ClientsBalanced -> BalanceCondition.of(facts, inputs.rebalance(), inputs.subject().name());
             case BackupCurrent ->
                     inputs.backupSchedules().schedules().isEmpty()
                             ? null
@@ -180,7 +180,7 @@ final class Conditions {
         // While the operator is paused or the spec is invalid, the members are not compared with
         // the spec. Ready then only reports whether the running members are healthy; SpecValid and
         // Paused report the rest.
-        boolean compared = !inputs.paused() && inputs.obstacles().specProblems().isEmpty();
+        boolean compared = !inputs.subject().paused() && inputs.obstacles().specProblems().isEmpty();
         ConditionState upToDate = upToDate();
         if (compared && !upToDate.isTrue()) {
             return ConditionState.falseBecause(ConditionReason.NotUpToDate, upToDate.message());
@@ -282,7 +282,7 @@ final class Conditions {
                     ConditionReason.Invalid,
                     "The spec is invalid, so the members keep running as before.");
         }
-        if (inputs.paused()) {
+        if (inputs.subject().paused()) {
             return ConditionState.unknownBecause(
                     ConditionReason.Paused, "spec.paused is set; the operator changes nothing.");
         }
@@ -316,8 +316,8 @@ final class Conditions {
                     "To be restarted once approved: %s. Approve with: kubectl annotate ens %s -n %s --overwrite ensemble.dev/approved=%s"
                             .formatted(
                                     Plan.names(behind),
-                                    inputs.name(),
-                                    inputs.namespace(),
+                                    inputs.subject().name(),
+                                    inputs.subject().namespace(),
                                     facts.rollout().targetRevision()));
         }
         return ConditionState.falseBecause(
@@ -371,7 +371,7 @@ final class Conditions {
                         .filter(each -> each.getType().equals(Type.UpToDate.name()))
                         .filter(each -> each.getStatus().equals(ConditionState.TRUE))
                         .anyMatch(each ->
-                                Objects.equals(each.getObservedGeneration(), inputs.generation()));
+                                Objects.equals(each.getObservedGeneration(), inputs.subject().generation()));
     }
 
     private boolean reloadIsLate() {
@@ -537,7 +537,7 @@ final class Conditions {
     }
 
     private ConditionState paused() {
-        return inputs.paused()
+        return inputs.subject().paused()
                 ? ConditionState.trueBecause(
                         ConditionReason.Paused, "spec.paused is set; the operator changes nothing.")
                 : ConditionState.falseBecause(ConditionReason.NotPaused, "spec.paused is not set.");
@@ -624,7 +624,7 @@ final class Conditions {
                 .withStatus(finding.status())
                 .withReason(finding.reason().name())
                 .withMessage(finding.message())
-                .withObservedGeneration(inputs.generation())
+                .withObservedGeneration(inputs.subject().generation())
                 .withLastTransitionTime(since)
                 .build();
     }

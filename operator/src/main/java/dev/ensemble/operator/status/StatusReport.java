@@ -42,16 +42,12 @@ public final class StatusReport {
 
     /// Inputs of the status other than the [Facts].
     ///
-    /// @param generation generation of the spec
     /// @param superUserSecret name of the Secret with the superuser's password; null if the spec
     ///   names none
     /// @param backupSchedules the schedules that back up this ensemble
     /// @param metrics null if no member reported any
     public record Inputs(
-            String name,
-            String namespace,
-            long generation,
-            boolean paused,
+            Subject subject,
             Obstacles obstacles,
             Origin origin,
             Addresses addresses,
@@ -59,6 +55,11 @@ public final class StatusReport {
             BackupSchedules backupSchedules,
             RebalanceFacts rebalance,
             EnsembleStatus.@Nullable Metrics metrics) {}
+
+    /// The `Ensemble` that the status describes.
+    ///
+    /// @param generation generation of the spec
+    public record Subject(String name, String namespace, long generation, boolean paused) {}
 
     /// What keeps the ensemble from reaching its spec.
     ///
@@ -110,7 +111,7 @@ public final class StatusReport {
         long readyObservers = facts.observers().members().stream().filter(Member::ready).count();
         int pods = (int) facts.members().stream().filter(each -> each.pod() != null).count();
         return new EnsembleStatus(
-                inputs.generation(),
+                inputs.subject().generation(),
                 phase(facts, conditions).name(),
                 inputs.origin().ensembleId(),
                 inputs.origin().bootstrapped(),
@@ -120,7 +121,7 @@ public final class StatusReport {
                         .formatted(
                                 ready + readyObservers,
                                 facts.goal().replicas() + facts.observers().goalCount()),
-                Labels.selector(inputs.name()).entrySet().stream()
+                Labels.selector(inputs.subject().name()).entrySet().stream()
                         .map(each -> each.getKey() + "=" + each.getValue())
                         .collect(Collectors.joining(",")),
                 quorum(facts),
@@ -136,8 +137,8 @@ public final class StatusReport {
                                         "%s.%s.%s.svc:%d"
                                                 .formatted(
                                                         each.name(),
-                                                        Labels.peers(inputs.name()),
-                                                        inputs.namespace(),
+                                                        Labels.peers(inputs.subject().name()),
+                                                        inputs.subject().namespace(),
                                                         inputs.addresses().clientPort()))
                                 .toList()),
                 inputs.metrics(),
@@ -194,7 +195,7 @@ public final class StatusReport {
         Map<String, String> status =
                 conditions.stream()
                         .collect(Collectors.toMap(Condition::getType, Condition::getStatus));
-        if (inputs.paused()) {
+        if (inputs.subject().paused()) {
             return Phase.Paused;
         }
         if (!inputs.obstacles().specProblems().isEmpty()) {
@@ -328,7 +329,7 @@ public final class StatusReport {
     }
 
     private EnsembleStatus.@Nullable Operation operation(Facts facts, Step step) {
-        if (inputs.paused() || step instanceof Step.Nothing || step instanceof Step.Retention) {
+        if (inputs.subject().paused() || step instanceof Step.Nothing || step instanceof Step.Retention) {
             return null;
         }
         String type = operationType(facts, step).name();

@@ -70,7 +70,7 @@ final class KeyStores {
                 from.key() + "location", from.location(), "there is no private key in it");
     }
 
-    static TrustManager trust(TlsSettings.Store from, boolean crl, boolean ocsp) throws TlsFailure {
+    static TrustManager trust(TlsSettings.Store from, TlsSettings.Revocation revocation) throws TlsFailure {
         char[] password = password(from);
         List<CRL> revoked = new ArrayList<>();
         KeyStore store =
@@ -84,11 +84,11 @@ final class KeyStores {
             }
             var path = new PKIXBuilderParameters(store, new X509CertSelector());
             path.setRevocationEnabled(false);
-            if (crl || ocsp) {
+            if (revocation.crl() || revocation.ocsp()) {
                 path.addCertStore(
                         CertStore.getInstance(
                                 "Collection", new CollectionCertStoreParameters(revoked)));
-                path.addCertPathChecker(revocation(crl, ocsp));
+                path.addCertPathChecker(revocation(revocation.crl(), revocation.ocsp()));
             }
             var factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(new CertPathTrustManagerParameters(path));

@@ -137,7 +137,7 @@ public final class Tls {
     ///   closed
     public @Nullable SslHandler accepting(Channel channel) {
         int now = handshakes.incrementAndGet();
-        if (settings.maxHandshakes() > 0 && now > settings.maxHandshakes()) {
+        if (settings.handshakes().limit() > 0 && now > settings.handshakes().limit()) {
             handshakes.decrementAndGet();
             rejectedHandshakes.incrementAndGet();
             return null;
@@ -187,7 +187,7 @@ public final class Tls {
                                         connected.getInetAddress().getHostAddress(),
                                         connected.getPort(),
                                         true);
-        socket.setEnabledProtocols(settings.protocols().toArray(String[]::new));
+        socket.setEnabledProtocols(settings.algorithms().protocols().toArray(String[]::new));
         socket.setEnabledCipherSuites(context.cipherSuites().toArray(String[]::new));
         socket.startHandshake();
         return socket;
@@ -199,7 +199,7 @@ public final class Tls {
         var socket =
                 (SSLSocket)
                         context.context().getSocketFactory().createSocket(connected, null, true);
-        socket.setEnabledProtocols(settings.protocols().toArray(String[]::new));
+        socket.setEnabledProtocols(settings.algorithms().protocols().toArray(String[]::new));
         socket.setEnabledCipherSuites(context.cipherSuites().toArray(String[]::new));
         socket.setNeedClientAuth(settings.clientAuth() == ClientAuth.NEED);
         return socket;
@@ -277,7 +277,7 @@ public final class Tls {
         KeyStores.Keys keys = KeyStores.keys(settings.keyStore());
         TlsSettings.Store trusted = settings.trustStore();
         TrustManager trust =
-                trusted == null ? null : KeyStores.trust(trusted, settings.crl(), settings.ocsp());
+                trusted == null ? null : KeyStores.trust(trusted, settings.revocation());
         SslContextBuilder server = SslContextBuilder.forServer(keys.manager());
         SslContextBuilder client = SslContextBuilder.forClient().keyManager(keys.manager());
         if (trust != null) {
@@ -306,10 +306,10 @@ public final class Tls {
 
     private static JdkSslContext build(SslContextBuilder builder, TlsSettings settings)
             throws TlsFailure {
-        checkNames(settings.prefix(), settings.protocols(), settings.ciphers());
-        builder.sslProvider(SslProvider.JDK).protocols(settings.protocols());
-        if (!settings.ciphers().isEmpty()) {
-            builder.ciphers(settings.ciphers());
+        checkNames(settings.prefix(), settings.algorithms());
+        builder.sslProvider(SslProvider.JDK).protocols(settings.algorithms().protocols());
+        if (!settings.algorithms().ciphers().isEmpty()) {
+            builder.ciphers(settings.algorithms().ciphers());
         }
         try {
             SslContext context = builder.build();
@@ -319,12 +319,12 @@ public final class Tls {
         }
     }
 
-    static void checkNames(String prefix, List<String> protocols, List<String> ciphers)
+    static void checkNames(String prefix, TlsSettings.Algorithms wanted)
             throws TlsFailure {
         try {
             var supported = SSLContext.getDefault().getSupportedSSLParameters();
-            check(prefix + "enabledProtocols", protocols, List.of(supported.getProtocols()));
-            check(prefix + "ciphersuites", ciphers, Arrays.asList(supported.getCipherSuites()));
+            check(prefix + "enabledProtocols", wanted.protocols(), List.of(supported.getProtocols()));
+            check(prefix + "ciphersuites", wanted.ciphers(), Arrays.asList(supported.getCipherSuites()));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has TLS", e);
         }

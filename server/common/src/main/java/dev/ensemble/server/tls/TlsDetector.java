@@ -32,7 +32,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        int limit = tls.settings().detectionMillis();
+        int limit = tls.settings().handshakes().detectionMillis();
         String reason = "nothing was sent within " + limit + " ms";
         timeout =
                 context.executor()
@@ -54,7 +54,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
             SslHandler handler = tls.accepting(context.channel());
             if (handler == null) {
                 in.release();
-                int limit = tls.settings().maxHandshakes();
+                int limit = tls.settings().handshakes().limit();
                 reject(context, new Rejected("too many concurrent TLS handshakes", limit));
                 return;
             }

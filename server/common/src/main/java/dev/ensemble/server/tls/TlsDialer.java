@@ -20,18 +20,13 @@ public final class TlsDialer {
     ///
     /// @param keyStore null: the client presents no certificate
     /// @param trustStore null: Java's default CAs are trusted
-    /// @param ciphers allowed cipher suites; empty: Java's defaults
     /// @param verifyHost whether the server's certificate must name the host
-    /// @param crl whether to check revocation lists
-    /// @param ocsp whether to query the issuer's OCSP responder
     public record Settings(
             TlsSettings.@Nullable Store keyStore,
             TlsSettings.@Nullable Store trustStore,
-            List<String> protocols,
-            List<String> ciphers,
+            TlsSettings.Algorithms algorithms,
             boolean verifyHost,
-            boolean crl,
-            boolean ocsp) {}
+            TlsSettings.Revocation revocation) {}
 
     private final SSLContext context;
     private final SSLParameters parameters;
@@ -43,7 +38,7 @@ public final class TlsDialer {
 
     /// @throws TlsFailure if a store, protocol or cipher suite cannot be used
     public static TlsDialer load(Settings settings) throws TlsFailure {
-        Tls.checkNames("ssl.", settings.protocols(), settings.ciphers());
+        Tls.checkNames("ssl.", settings.algorithms());
         KeyManager[] keys =
                 settings.keyStore() == null
                         ? null
@@ -52,12 +47,12 @@ public final class TlsDialer {
                 settings.trustStore() == null
                         ? null
                         : new TrustManager[] {
-                            KeyStores.trust(settings.trustStore(), settings.crl(), settings.ocsp())
+                            KeyStores.trust(settings.trustStore(), settings.revocation())
                         };
         var parameters = new SSLParameters();
-        parameters.setProtocols(settings.protocols().toArray(String[]::new));
-        if (!settings.ciphers().isEmpty()) {
-            parameters.setCipherSuites(settings.ciphers().toArray(String[]::new));
+        parameters.setProtocols(settings.algorithms().protocols().toArray(String[]::new));
+        if (!settings.algorithms().ciphers().isEmpty()) {
+            parameters.setCipherSuites(settings.algorithms().ciphers().toArray(String[]::new));
         }
         if (settings.verifyHost()) {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");

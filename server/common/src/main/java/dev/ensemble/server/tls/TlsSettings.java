@@ -9,32 +9,21 @@ import java.util.List;
 ///
 /// @param prefix prefix of the configuration keys, for error messages
 /// @param trustStore null: certificates of the other end are not checked
-/// @param protocols enabled protocols, `TLSv1.3` for example
-/// @param ciphers enabled cipher suites; empty: Java's defaults
-/// @param crl whether to check revocation lists
-/// @param ocsp whether to ask the issuer's OCSP responder
 /// @param verifyServer whether the certificate of a member that this one dials must name that
 ///   member
 /// @param verifyClient whether the certificate of a member that dials this one must name that
 ///   member
-/// @param detectionMillis on a port for TLS and plaintext: how long a new connection may stay
-///   silent
-/// @param maxHandshakes maximum number of handshakes at the same time, further connections are
-///   closed; 0: no limit
 /// @param reload whether changed files are loaded while the server runs
 public record TlsSettings(
         String prefix,
         Store keyStore,
         @Nullable Store trustStore,
-        List<String> protocols,
-        List<String> ciphers,
+        Algorithms algorithms,
         ClientAuth clientAuth,
-        boolean crl,
-        boolean ocsp,
+        Revocation revocation,
         boolean verifyServer,
         boolean verifyClient,
-        int detectionMillis,
-        int maxHandshakes,
+        Handshakes handshakes,
         boolean reload) {
 
     /// The location of a key store or trust store.
@@ -55,25 +44,28 @@ public record TlsSettings(
         }
     }
 
-    public TlsSettings {
-        protocols = List.copyOf(protocols);
-        ciphers = List.copyOf(ciphers);
+    /// @param protocols enabled protocols, `TLSv1.3` for example
+    /// @param ciphers enabled cipher suites; empty: Java's defaults
+    public record Algorithms(List<String> protocols, List<String> ciphers) {
+        public Algorithms {
+            protocols = List.copyOf(protocols);
+            ciphers = List.copyOf(ciphers);
+        }
     }
 
+    /// @param crl whether to check revocation lists
+    /// @param ocsp whether to ask the issuer's OCSP responder
+    public record Revocation(boolean crl, boolean ocsp) {
+        public static final Revocation NONE = new Revocation(false, false);
+    }
+
+    /// @param detectionMillis on a port for TLS and plaintext: how long a new connection may stay
+    ///   silent
+    /// @param limit maximum number of handshakes at the same time, further connections are closed;
+    ///   0: no limit
+    public record Handshakes(int detectionMillis, int limit) {}
+
     public TlsSettings withClientAuth(ClientAuth other) {
-        return new TlsSettings(
-                prefix,
-                keyStore,
-                trustStore,
-                protocols,
-                ciphers,
-                other,
-                crl,
-                ocsp,
-                verifyServer,
-                verifyClient,
-                detectionMillis,
-                maxHandshakes,
-                reload);
+        return new TlsSettings(prefix, keyStore, trustStore, algorithms, other, revocation, verifyServer, verifyClient, handshakes, reload);
     }
 }

@@ -158,7 +158,7 @@ final class Following implements Role {
         return phase == Phase.BROADCAST
                 ? leaderHeardNanos
                         + state.idleExtensionNanos()
-                        + state.config.heartbeatNanos() * 5 / 4
+                        + state.config.timing().heartbeatNanos() * 5 / 4
                 : state.nowNanos;
     }
 
@@ -422,7 +422,7 @@ final class Following implements Role {
             case FETCHING_SNAPSHOT -> {
                 if (awaitedDiskOpId != 0 && state.isPersisted(awaitedDiskOpId)) {
                     // The snapshot may have taken longer than the whole time limit.
-                    syncDeadlineNanos = state.nowNanos + state.config.joinNanos();
+                    syncDeadlineNanos = state.nowNanos + state.config.timing().joinNanos();
                     sendAckEpoch();
                 }
             }
@@ -571,7 +571,7 @@ final class Following implements Role {
         state.append(zxid, payload);
         if (awaitsNewLeader()) {
             // A learner that is far behind may take long, as long as data keeps arriving.
-            syncDeadlineNanos = state.nowNanos + state.config.joinNanos();
+            syncDeadlineNanos = state.nowNanos + state.config.timing().joinNanos();
         }
         return this;
     }
@@ -656,7 +656,7 @@ final class Following implements Role {
     /// meanwhile.
     private Role resume() {
         phase = Phase.PROMISING;
-        syncDeadlineNanos = state.nowNanos + state.config.joinNanos();
+        syncDeadlineNanos = state.nowNanos + state.config.timing().joinNanos();
         ackedZxid = 0;
         awaitedDiskOpId = state.lastDiskOpId();
         return onPersisted();

@@ -56,7 +56,7 @@ final class Leading implements Role {
 
     Role begin() {
         state.broadcast(notification());
-        nextPingNanos = state.nowNanos + state.config.heartbeatNanos();
+        nextPingNanos = state.nowNanos + state.config.timing().heartbeatNanos();
         return unless(establishment.begin());
     }
 
@@ -310,7 +310,7 @@ final class Leading implements Role {
     /// @return its number
     private long ping() {
         long heartbeat = quorumChecks.begin();
-        nextPingNanos = state.nowNanos + state.config.heartbeatNanos();
+        nextPingNanos = state.nowNanos + state.config.timing().heartbeatNanos();
         for (Learner learner : learners.values()) {
             if (learner.stage != Learner.Stage.CONNECTED) {
                 List<String> reasons = voterStatus.reasonsNotToStop(learner.id);

@@ -154,7 +154,7 @@ final class Looking implements Role {
             voteValidNanos = state.nowNanos;
         }
         // The vote of the member with the newer log is usually on its way.
-        long patienceNanos = state.config.heartbeatNanos() + state.roundTripNanos;
+        long patienceNanos = state.config.timing().heartbeatNanos() + state.roundTripNanos;
         if (state.nowNanos - voteValidNanos > patienceNanos
                 || (candidate != 0 && !reachability.reaches(candidate))) {
             return begin();
@@ -189,7 +189,7 @@ final class Looking implements Role {
     }
 
     private void scheduleResend() {
-        resendDueNanos = state.nowNanos + RESEND_HEARTBEATS * state.config.heartbeatNanos();
+        resendDueNanos = state.nowNanos + RESEND_HEARTBEATS * state.config.timing().heartbeatNanos();
     }
 
     @Override
@@ -444,7 +444,7 @@ final class Looking implements Role {
         }
         if (decisionDueNanos == Long.MAX_VALUE) {
             decisionDueNanos =
-                    state.nowNanos + state.config.electionWaitNanos() + state.roundTripNanos;
+                    state.nowNanos + state.config.timing().electionWaitNanos() + state.roundTripNanos;
         }
         return this;
     }

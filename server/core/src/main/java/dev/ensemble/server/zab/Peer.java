@@ -85,7 +85,7 @@ public final class Peer {
     /// @param history empty, with its limits set; the recovered log is added to it
     public Peer(PeerConfig config, RecoveredPeer disk, RecentLog history, long nowNanos) {
         state = new PeerState(config, disk, history, nowNanos);
-        laterStarts = new LaterStarts(config.startCountNanos());
+        laterStarts = new LaterStarts(config.timing().startCountNanos());
         startCountedNanos = nowNanos;
         startCountedZxid = state.history.lastZxid();
         bootstrap = new EnsembleBootstrap(state);
@@ -157,7 +157,7 @@ public final class Peer {
     /// now and started later, would look like the next start of this member, although its log is
     /// older.
     private void advanceStartCounter() {
-        if (state.nowNanos - startCountedNanos >= state.config.startCountNanos()
+        if (state.nowNanos - startCountedNanos >= state.config.timing().startCountNanos()
                 && state.history.lastZxid() != startCountedZxid
                 && state.identity.state() == MemberIdentity.State.MEMBER) {
             startCountedNanos = state.nowNanos;
@@ -303,12 +303,12 @@ public final class Peer {
                         this,
                         leader,
                         Following.Origin.ELECTION,
-                        state.nowNanos + state.config.joinNanos())
+                        state.nowNanos + state.config.timing().joinNanos())
                 .begin(expectedEpoch);
     }
 
     Role lead() {
-        return new Leading(this, false, state.nowNanos + state.config.joinNanos()).begin();
+        return new Leading(this, false, state.nowNanos + state.config.timing().joinNanos()).begin();
     }
 
     /// Handles a leadership transfer as if an election had chosen the successor. If the successor

@@ -9,14 +9,6 @@ import dev.ensemble.server.model.QuorumConfig;
 /// @param declared members in the configuration file, with incarnation 0; used until a
 ///   configuration is committed
 /// @param bootstrapRecord hash of the declared members, see [Hello]
-/// @param heartbeatNanos interval of the leader's heartbeats
-/// @param timeoutNanos silence after which a leader or learner counts as failed, on hosts without
-///   delays (see [FailureDetector])
-/// @param joinNanos time limit for discovery and synchronization (`initLimit`)
-/// @param electionWaitNanos how long a member waits for better votes after a quorum agrees, while
-///   other reachable voters have not voted
-/// @param startCountNanos shortest interval at which a member raises its start counter (see
-///   [MemberIdentity#starts()])
 /// @param protocol highest feature level that this build supports, which [Hello] reports
 /// @param frames size limits for frames and transactions
 /// @param declaration the declared members, for comparison with those of the others
@@ -25,14 +17,32 @@ public record PeerConfig(
         QuorumConfig declared,
         Bootstrap bootstrap,
         String bootstrapRecord,
-        long heartbeatNanos,
-        long timeoutNanos,
-        long joinNanos,
-        long electionWaitNanos,
-        long startCountNanos,
+        Timing timing,
         int protocol,
         FrameLimits frames,
         Declaration declaration) {
+    /// Intervals and timeouts.
+    ///
+    /// @param heartbeatNanos interval of the leader's heartbeats
+    /// @param timeoutNanos silence after which a leader or learner counts as failed, on hosts without
+    ///   delays (see [FailureDetector])
+    /// @param joinNanos time limit for discovery and synchronization (`initLimit`)
+    /// @param electionWaitNanos how long a member waits for better votes after a quorum agrees, while
+    ///   other reachable voters have not voted
+    /// @param startCountNanos shortest interval at which a member raises its start counter (see
+    ///   [MemberIdentity#starts()])
+    public record Timing(long heartbeatNanos, long timeoutNanos, long joinNanos, long electionWaitNanos, long startCountNanos) {
+    public Timing {
+        if (heartbeatNanos <= 0 || timeoutNanos < 2 * heartbeatNanos) {
+            throw new IllegalArgumentException(
+                    "timeout of "
+                            + timeoutNanos
+                            + " ns is not at least two heartbeats of "
+                            + heartbeatNanos);
+        }
+    }
+}
+
     /// When members with empty disks may form an ensemble (safety rule 7).
     public enum Bootstrap {
         /// Once every declared voter has been seen with an empty disk and the same bootstrap
@@ -52,11 +62,7 @@ public record PeerConfig(
             QuorumConfig declared,
             Bootstrap bootstrap,
             String bootstrapRecord,
-            long heartbeatNanos,
-            long timeoutNanos,
-            long joinNanos,
-            long electionWaitNanos,
-            long countNanos,
+            Timing timing,
             int protocol,
             FrameLimits frames) {
         this(
@@ -64,11 +70,7 @@ public record PeerConfig(
                 declared,
                 bootstrap,
                 bootstrapRecord,
-                heartbeatNanos,
-                timeoutNanos,
-                joinNanos,
-                electionWaitNanos,
-                countNanos,
+                timing,
                 protocol,
                 frames,
                 Declaration.UNKNOWN);
@@ -80,33 +82,15 @@ public record PeerConfig(
             QuorumConfig declared,
             Bootstrap bootstrap,
             String bootstrapRecord,
-            long heartbeatNanos,
-            long timeoutNanos,
-            long joinNanos,
-            long electionWaitNanos,
-            long countNanos,
+            Timing timing,
             int protocol) {
         this(
                 myid,
                 declared,
                 bootstrap,
                 bootstrapRecord,
-                heartbeatNanos,
-                timeoutNanos,
-                joinNanos,
-                electionWaitNanos,
-                countNanos,
+                timing,
                 protocol,
                 FrameLimits.DEFAULT);
-    }
-
-    public PeerConfig {
-        if (heartbeatNanos <= 0 || timeoutNanos < 2 * heartbeatNanos) {
-            throw new IllegalArgumentException(
-                    "timeout of "
-                            + timeoutNanos
-                            + " ns is not at least two heartbeats of "
-                            + heartbeatNanos);
-        }
     }
 }

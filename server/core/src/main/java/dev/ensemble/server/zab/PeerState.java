@@ -149,10 +149,10 @@ final class PeerState {
     PeerState(PeerConfig config, RecoveredPeer disk, RecentLog history, long nowNanos) {
         this.nowNanos = nowNanos;
         this.confirmedNanos = nowNanos;
-        this.progress = new Progress(nowNanos, config.timeoutNanos());
+        this.progress = new Progress(nowNanos, config.timing().timeoutNanos());
         this.config = config;
         this.reachability = new Reachability(this);
-        this.silenceLimitNanos = config.timeoutNanos();
+        this.silenceLimitNanos = config.timing().timeoutNanos();
         this.history = history;
         this.identity = disk.identity();
         this.acceptedEpoch = disk.acceptedEpoch();
@@ -191,7 +191,7 @@ final class PeerState {
                                         && member.shortestRoundTripNanos()
                                                 >= EarlyCommit.MIN_ROUND_TRIP_NANOS);
         silenceLimitNanos =
-                Math.max(config.timeoutNanos(), liveness.silenceLimitNanos(roundTripNanos));
+                Math.max(config.timing().timeoutNanos(), liveness.silenceLimitNanos(roundTripNanos));
         progress.tick(nowNanos, liveness.stallLimitNanos(), silenceLimitNanos);
         progress.disk().update(progress.clockNanos(), lastDiskOpId, persistedDiskOpId);
         reachability.tick(liveness);
@@ -226,12 +226,12 @@ final class PeerState {
 
     /// Returns by how much the interval of pings is extended because all members are idle.
     long idleExtensionNanos() {
-        return Math.max(0, lastLiveness.idleIntervalNanos() - config.heartbeatNanos());
+        return Math.max(0, lastLiveness.idleIntervalNanos() - config.timing().heartbeatNanos());
     }
 
     /// Returns by how much round trips and scheduling delays extend the timeouts.
     long measuredDelayNanos() {
-        return silenceLimitNanos - config.timeoutNanos();
+        return silenceLimitNanos - config.timing().timeoutNanos();
     }
 
     void linkUp(int from, Hello hello) {

@@ -1,5 +1,6 @@
 package dev.ensemble.server.bench;
 
+import dev.ensemble.server.bench.load.LoadMix;
 import dev.ensemble.server.bench.load.LoadGenerator;
 import dev.ensemble.server.bench.load.LoadPlan;
 import dev.ensemble.server.bench.load.LoadResult;
@@ -172,19 +173,7 @@ public final class Bench implements Callable<Integer> {
         check(spec, "--warm-up", warmUp, 0, 86_400);
         check(spec, "--threads", threads, 1, 1024);
         try {
-            return new LoadPlan(
-                    ConnectString.parse(server),
-                    connections,
-                    outstanding,
-                    rate,
-                    reads,
-                    size,
-                    znodes,
-                    Duration.ofSeconds(warmUp),
-                    Duration.ofSeconds(seconds),
-                    threads,
-                    pids,
-                    seed);
+            return new LoadPlan(ConnectString.parse(server), new LoadMix("load", connections, outstanding, rate, reads, size), znodes, Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds), threads, pids, seed);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), "-server: " + e.getMessage(), e);
         }

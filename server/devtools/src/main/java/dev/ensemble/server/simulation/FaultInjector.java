@@ -71,11 +71,11 @@ final class FaultInjector {
 
     void begin() {
         schedule.after(
-                random.around(simulation.plan.faultNanos()),
+                random.around(simulation.plan.faults().intervalNanos()),
                 () -> {
                     if (!stopped) {
                         boolean formed = simulation.invariants.formed();
-                        if (formed || simulation.plan.faultsDuringBootstrap()) {
+                        if (formed || simulation.plan.faults().duringBootstrap()) {
                             inject(nextFault());
                         }
                         begin();
@@ -108,9 +108,9 @@ final class FaultInjector {
     }
 
     private Fault nextFault() {
-        int sum = simulation.plan.weights().values().stream().mapToInt(Integer::intValue).sum();
+        int sum = simulation.plan.faults().weights().values().stream().mapToInt(Integer::intValue).sum();
         int at = sum == 0 ? 0 : random.below(sum);
-        for (var each : simulation.plan.weights().entrySet()) {
+        for (var each : simulation.plan.faults().weights().entrySet()) {
             at -= each.getValue();
             if (at < 0) {
                 return each.getKey();
@@ -541,7 +541,7 @@ final class FaultInjector {
     }
 
     private boolean losesDisks() {
-        return simulation.plan.weights().getOrDefault(Fault.DISK_LOST, 0) > 0;
+        return simulation.plan.faults().weights().getOrDefault(Fault.DISK_LOST, 0) > 0;
     }
 
     // Disks that are rolled back to an older copy.
@@ -678,7 +678,7 @@ final class FaultInjector {
         SimulatedHost host = simulation.host(process.myid());
         if (!matters
                 || stopped
-                || !random.happens(simulation.plan.criticalPointCrashProbability())
+                || !random.happens(simulation.plan.faults().criticalPointCrashProbability())
                 || host.disk().isRolledBack()) {
             return false;
         }
@@ -703,7 +703,7 @@ final class FaultInjector {
         SimulatedHost host = simulation.host(process.myid());
         if (stopped
                 || host.process() != process
-                || !random.happens(simulation.plan.criticalPointCrashProbability() / 10)
+                || !random.happens(simulation.plan.faults().criticalPointCrashProbability() / 10)
                 || host.disk().isRolledBack()) {
             return false;
         }

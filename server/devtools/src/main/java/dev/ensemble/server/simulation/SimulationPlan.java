@@ -18,16 +18,9 @@ import java.util.Set;
 /// @param latencyNanos mean latency of the network
 /// @param diskNanos mean duration of a disk write
 /// @param reconnectNanos mean wait before a broken link is dialed again
-/// @param faultNanos mean time between faults
-/// @param weights relative frequency of each fault
-/// @param criticalPointCrashProbability probability of a crash at a critical point: when a message
-///   of discovery or synchronization is sent, or right after a batch is on disk
 /// @param thinkNanos mean time between two requests of one client
 /// @param flushNanos mean time between two checkpoints of a member
 /// @param keepEntries log entries that members keep in memory for DIFF
-/// @param faultsDuringBootstrap whether faults begin before the ensemble has formed
-/// @param misleadingVoteProbability probability that a vote arrives with altered content; safety
-///   must not depend on the outcome of an election
 record SimulationPlan(
         int members,
         int clients,
@@ -35,14 +28,16 @@ record SimulationPlan(
         long latencyNanos,
         long diskNanos,
         long reconnectNanos,
-        long faultNanos,
-        Map<Fault, Integer> weights,
-        double criticalPointCrashProbability,
-        long thinkNanos,
-        long flushNanos,
-        int keepEntries,
-        boolean faultsDuringBootstrap,
-        double misleadingVoteProbability) {
+        long thinkNanos, long flushNanos, int keepEntries, Faults faults) {
+/// @param intervalNanos mean time between faults
+/// @param weights relative frequency of each fault
+/// @param criticalPointCrashProbability probability of a crash at a critical point: when a message
+///   of discovery or synchronization is sent, or right after a batch is on disk
+/// @param duringBootstrap whether faults begin before the ensemble has formed
+/// @param misleadingVoteProbability probability that a vote arrives with altered content; safety
+///   must not depend on the outcome of an election
+record Faults(long intervalNanos, Map<Fault, Integer> weights, double criticalPointCrashProbability, boolean duringBootstrap, double misleadingVoteProbability) {}
+
     private static final long MILLIS = Schedule.MILLIS;
 
     /// Faults that must not cost a leader its leadership.
@@ -56,13 +51,7 @@ record SimulationPlan(
                     Fault.NARROW_LINKS);
 
     /// Returns the same parameters, but with these faults only, each as likely as the others.
-    SimulationPlan withOnly(Set<Fault> faults) {
-        return with(
-                faults,
-                Math.min(faultNanos, 1000 * MILLIS),
-                criticalPointCrashProbability,
-                misleadingVoteProbability);
-    }
+    SimulationPlan withOnly(Set<Fault> kinds) { return with(kinds, Math.min(faults.intervalNanos(), 1000 * MILLIS), faults.criticalPointCrashProbability(), faults.misleadingVoteProbability()); }
 
     /// Returns the same parameters, but with slow hosts as the only faults.
     SimulationPlan withSlowHostsOnly() {
@@ -70,12 +59,12 @@ record SimulationPlan(
     }
 
     private SimulationPlan with(
-            Set<Fault> faults,
+            Set<Fault> kinds,
             long otherFaultNanos,
             double otherCrashProbability,
             double otherVoteProbability) {
         var even = new EnumMap<Fault, Integer>(Fault.class);
-        faults.forEach(fault -> even.put(fault, 1));
+        kinds.forEach(fault -> even.put(fault, 1));
         return new SimulationPlan(
                 members,
                 clients,
@@ -83,14 +72,7 @@ record SimulationPlan(
                 latencyNanos,
                 diskNanos,
                 reconnectNanos,
-                otherFaultNanos,
-                even,
-                otherCrashProbability,
-                thinkNanos,
-                flushNanos,
-                keepEntries,
-                faultsDuringBootstrap,
-                otherVoteProbability);
+                thinkNanos, flushNanos, keepEntries, new Faults(otherFaultNanos, even, otherCrashProbability, faults.duringBootstrap(), otherVoteProbability));
     }
 
     /// @param smallHeaps whether [Fault#SMALL_HEAP] is among the faults. It is left out of most
@@ -110,20 +92,19 @@ record SimulationPlan(
                 EnumSet.complementOf(EnumSet.of(Fault.SMALL_HEAP, Fault.DAMAGED_FILES))) {
             weights.put(fault, random.happens(0.4) ? 0 : 1 + random.below(10));
         }
-        return new SimulationPlan(
-                members,
-                2 + random.below(4),
-                random.between(12, 30) * Schedule.SECONDS,
-                random.pick(List.of(MILLIS / 10, MILLIS, 4 * MILLIS)),
-                random.pick(List.of(MILLIS / 5, 2 * MILLIS, 10 * MILLIS)),
-                random.pick(List.of(5 * MILLIS, 50 * MILLIS, 300 * MILLIS)),
-                random.pick(List.of(300 * MILLIS, 1000 * MILLIS, 3000 * MILLIS)),
-                weights,
-                random.happens(0.5) ? 0 : random.pick(List.of(0.001, 0.01, 0.05)),
-                random.pick(List.of(20 * MILLIS, 60 * MILLIS, 200 * MILLIS)),
-                random.pick(List.of(500 * MILLIS, 3000 * MILLIS)),
-                random.pick(List.of(3, 20, 1000)),
-                random.happens(0.4),
-                random.happens(0.8) ? 0 : 0.1);
-    }
-}
+// The order of the draws determines what each seed does.
+int clients = 2 + random.below(4);
+long duration = random.between(12, 30) * Schedule.SECONDS;
+long latency = random.pick(List.of(MILLIS / 10, MILLIS, 4 * MILLIS));
+long disk = random.pick(List.of(MILLIS / 5, 2 * MILLIS, 10 * MILLIS));
+long reconnect = random.pick(List.of(5 * MILLIS, 50 * MILLIS, 300 * MILLIS));
+long interval = random.pick(List.of(300 * MILLIS, 1000 * MILLIS, 3000 * MILLIS));
+double crashes = random.happens(0.5) ? 0 : random.pick(List.of(0.001, 0.01, 0.05));
+long think = random.pick(List.of(20 * MILLIS, 60 * MILLIS, 200 * MILLIS));
+long flush = random.pick(List.of(500 * MILLIS, 3000 * MILLIS));
+int keep = random.pick(List.of(3, 20, 1000));
+boolean duringBootstrap = random.happens(0.4);
+double votes = random.happens(0.8) ? 0 : 0.1;
+var faults = new Faults(interval, weights, crashes, duringBootstrap, votes);
+return new SimulationPlan(members, clients, duration, latency, disk, reconnect, think, flush, keep, faults);
+}}

@@ -48,7 +48,7 @@ final class StorageFaults {
     }
 
     private boolean mayDamage(SimulatedHost host) {
-        return simulation.plan.weights().containsKey(Fault.DAMAGED_FILES)
+        return simulation.plan.faults().weights().containsKey(Fault.DAMAGED_FILES)
                 && host.process() == null
                 && host.disk().currentEpoch() > 0
                 && simulation.membership.releaseLevel(host.myid()) == Hello.PROTOCOL

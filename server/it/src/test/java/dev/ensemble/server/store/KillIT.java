@@ -40,7 +40,7 @@ final class KillIT {
                         confirmed + " was confirmed, found " + found);
                 assertEquals(1, found.currentEpoch());
                 check(found);
-                flushed = found.checkpointZxid();
+                flushed = found.checkpoint().zxid();
             }
         }
         assertTrue(flushed > 0, "nothing was ever flushed");

@@ -55,7 +55,7 @@ final class MirrorAdmin implements AutoCloseable {
 
         Config.Admin admin = config.admin();
         try {
-            Path file = admin.tokenFile();
+            Path file = admin.access().tokenFile();
             this.server =
                     router(file == null ? null : AdminToken.write(file))
                             .listen(config, TlsKeys.forAdmin(config.tls()));

@@ -261,7 +261,7 @@ final class AdminCommands {
     /// `admin.trustedIdentities` and `admin.openCommands=*` are meant for monitoring, so neither
     /// allows `shed`, which disconnects clients.
     private void authorize(String name, HttpServer.Request request) {
-        Set<String> open = statusSource.config().admin().openCommands();
+        Set<String> open = statusSource.config().admin().access().openCommands();
         boolean isShed = name.equals(SHED);
         boolean isOpen = open.contains(name) || (open.contains("*") && !isShed);
         String remoteHint = isShed ? SHED_HINT : REMOTE_HINT;

@@ -205,7 +205,7 @@ public final class AdminReports {
     }
 
     void initialConfiguration(JsonObject json, MemberStatus status) {
-        json.put("initial_configuration", statusSource.config().text());
+        json.put("initial_configuration", statusSource.config().file().textWithoutSecrets());
     }
 
     void leader(JsonObject json, MemberStatus status) {

@@ -61,7 +61,7 @@ public final class Authenticator {
         this.ensembleId = ensembleId;
         this.schemes = schemes;
         Config initial = config.get();
-        Path keys = initial.admin().operatorKeys();
+        Path keys = initial.admin().access().operatorKeys();
         QuorumConfig.Server self = initial.membership().declared().members().get(initial.myid());
         String host = self == null ? "" : self.host();
         this.operatorTokens =
@@ -194,7 +194,7 @@ public final class Authenticator {
     }
 
     private Caller tokenHolder(Permission permission, Request request, String address) {
-        String readOnly = config.get().admin().tokenMayWrite() ? null : WRITES_DISABLED;
+        String readOnly = config.get().admin().access().tokenMayWrite() ? null : WRITES_DISABLED;
         if (hasAdminToken(request)) {
             return new Caller(Access.FULL, List.of(SUPERUSER), "admin token", address, readOnly);
         }
@@ -260,7 +260,7 @@ public final class Authenticator {
     /// Only the configuration decides this. Any client could add itself to the ACL of an open root,
     /// and the CA of the members may also issue the certificates of clients.
     boolean isTrusted(List<Id> identities) {
-        return startedSchemes().isTrusted(config.get().admin().trusted(), Acl.ALL, identities);
+        return startedSchemes().isTrusted(config.get().admin().access().trusted(), Acl.ALL, identities);
     }
 
     /// Returns the name of the authenticated identity. Skips `super`, which may come first and does

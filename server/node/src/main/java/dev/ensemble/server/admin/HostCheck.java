@@ -77,7 +77,7 @@ final class HostCheck {
             return true;
         }
         Config current = config.get();
-        Set<String> allowed = current.admin().hostNames();
+        Set<String> allowed = current.admin().access().hostNames();
         return allowed.stream().anyMatch(pattern -> matches(pattern, name))
                 || ownNames(current).anyMatch(name::equalsIgnoreCase);
     }

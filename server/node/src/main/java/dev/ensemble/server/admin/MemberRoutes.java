@@ -111,7 +111,7 @@ public final class MemberRoutes {
     private Response issuePermit(Request request) {
         Config.Admin admin = statusSource.config().admin();
         var wanted = PermitRequest.parse(Route.PERMITS, request.body());
-        if (wanted.write() && !admin.tokenMayWrite()) {
+        if (wanted.write() && !admin.access().tokenMayWrite()) {
             throw new QueryFailure(403, Authenticator.WRITES_DISABLED);
         }
         boolean isRenewal = authenticator.permits().issue(Permits.Purpose.CONSOLE, wanted);

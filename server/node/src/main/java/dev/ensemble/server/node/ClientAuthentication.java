@@ -23,14 +23,14 @@ import java.util.Set;
 /// @param superUser null unless the superuser's credentials come from files
 public record ClientAuthentication(AuthSchemes schemes, @Nullable SuperUserFiles superUser) {
     public static ClientAuthentication of(Config.Auth auth) throws StartFailure {
-        String digest = auth.superDigest();
+        String digest = auth.digest().superDigest();
         var superDigests = new SuperuserDigests(digest == null ? Set.of() : Set.of(digest));
-        Config.SuperUser files = auth.superUser();
+        Config.SuperUser files = auth.digest().superUser();
         var schemes =
                 new AuthSchemes(
                         auth.skipAcl(),
-                        auth.digestEnabled()
-                                ? DigestScheme.withSuperusers(auth.digestAlgorithm(), superDigests)
+                        auth.digest().enabled()
+                                ? DigestScheme.withSuperusers(auth.digest().algorithm(), superDigests)
                                 : null,
                         auth.x509(),
                         sasl(auth),

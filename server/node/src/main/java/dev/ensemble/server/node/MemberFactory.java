@@ -62,8 +62,8 @@ public record MemberFactory(
                         recovered.identity(),
                         recovered.acceptedEpoch(),
                         recovered.currentEpoch(),
-                        recovered.checkpointZxid(),
-                        recovered.stateEnsemble(),
+                        recovered.checkpoint().zxid(),
+                        recovered.checkpoint().ensemble(),
                         log,
                         recovered.committedZxid(),
                         recovered.damage());
@@ -72,18 +72,18 @@ public record MemberFactory(
                         schemes,
                         new TxnPreparer.Options(
                                 config.membership().reconfigEnabled(),
-                                config.znodes().extendedTypes(),
-                                config.znodes().enforceQuota(),
+                                config.features().znodes().extendedTypes(),
+                                config.features().znodes().enforceQuota(),
                                 config.membership().minVoters(),
                                 config.membership().multiAddress(),
-                                config.znodes().tenantsOnly()));
+                                config.features().znodes().tenantsOnly()));
         var member =
                 new Member(
                         peerConfig(),
                         disk,
                         recovered.tree(),
                         new RecentLog(
-                                recovered.checkpointZxid(),
+                                recovered.checkpoint().zxid(),
                                 limits().recentLogEntries(),
                                 limits().recentLogBytes()),
                         preparation,
@@ -91,7 +91,7 @@ public record MemberFactory(
                         options()
                                 .withMemory(
                                         limits().member()
-                                                .withOvercommit(config.znodes().quotaOvercommit())),
+                                                .withOvercommit(config.features().znodes().quotaOvercommit())),
                         TimeUnit.MILLISECONDS.toNanos(config.timing().tickMillis()),
                         nowNanos);
         member.trackClientBytes(memory.pool().connections()::usedBytes);
@@ -99,9 +99,9 @@ public record MemberFactory(
     }
 
     private MemberOptions options() {
-        Config.Sessions sessions = config.sessions();
+        Config.Sessions sessions = config.features().sessions();
         return new MemberOptions(
-                config.znodes().reaping(),
+                config.features().znodes().reaping(),
                 sessions.local(),
                 sessions.upgradesLocal(),
                 sessions.readOnlyMode(),
@@ -117,23 +117,11 @@ public record MemberFactory(
                     case BOOTSTRAPPED -> PeerConfig.Bootstrap.BOOTSTRAPPED;
                     case MAJORITY -> PeerConfig.Bootstrap.MAJORITY;
                 };
-        return new PeerConfig(
-                config.myid(),
-                membership.declared(),
-                recovered.mustRejoin() || afterQuorumLoss
+        return new PeerConfig(config.myid(), membership.declared(), recovered.mustRejoin() || afterQuorumLoss
                         ? PeerConfig.Bootstrap.BOOTSTRAPPED
-                        : bootstrap,
-                membership.bootstrapRecord(),
-                TimeUnit.MILLISECONDS.toNanos(config.timing().pingMillis()),
-                TimeUnit.MILLISECONDS.toNanos(config.timing().heartbeatTimeoutMillis()),
-                TimeUnit.MILLISECONDS.toNanos(
-                        (long) config.timing().initLimitTicks() * config.timing().tickMillis()),
-                ELECTION_WAIT_NANOS,
-                COUNT_NANOS,
-                Hello.PROTOCOL,
-                FrameLimits.of(config.clients().port().maxFrameBytes())
-                        .withSendWindows(limits().windowBytes(), limits().allWindowsBytes()),
-                membership.declaration());
+                        : bootstrap, membership.bootstrapRecord(), new PeerConfig.Timing(TimeUnit.MILLISECONDS.toNanos(config.timing().pingMillis()), TimeUnit.MILLISECONDS.toNanos(config.timing().heartbeatTimeoutMillis()), TimeUnit.MILLISECONDS.toNanos(
+                        (long) config.timing().initLimitTicks() * config.timing().tickMillis()), ELECTION_WAIT_NANOS, COUNT_NANOS), Hello.PROTOCOL, FrameLimits.of(config.clients().port().maxFrameBytes())
+                        .withSendWindows(limits().windowBytes(), limits().allWindowsBytes()), membership.declaration());
     }
 
     /// Returns how the member introduces itself to others.

@@ -324,7 +324,7 @@ final class NodeStartup {
     }
 
     private @Nullable PauseMonitor startPauseMonitor() {
-        Config.Pauses wanted = config.pauses();
+        Config.Pauses wanted = config.monitoring().pauses();
         if (wanted == null) {
             return null;
         }

@@ -37,7 +37,7 @@ record NodeStorage(
         Store store = openStore(context);
         context.closeAtStop(store);
         store.undoFiles().setLimits(config.storage().history());
-        store.metrics().warnAbove(config.fsyncWarningMillis());
+        store.metrics().warnAbove(config.storage().fsyncWarningMillis());
         RecoveredData recovered = store.recovered();
         LOG.atInfo().addKeyValue("myid", config.myid()).log("recovered: {}", recovered);
         recovered.warnings().forEach(LOG::warn);

@@ -34,7 +34,7 @@ public record ReloadableParts(
         scrubber.setInterval(next.storage().scrubIntervalMillis());
         store.setLogRetention(next.storage().tail());
         store.undoFiles().setLimits(next.storage().history());
-        store.metrics().warnAbove(next.fsyncWarningMillis());
+        store.metrics().warnAbove(next.storage().fsyncWarningMillis());
         learnerLogReads.snapshotSizeFactor(next.storage().snapshotSizeFactor());
         try {
             clients.applySettings(clientSettings(next, audit)).toCompletableFuture().get();

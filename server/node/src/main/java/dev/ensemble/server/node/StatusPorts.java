@@ -52,7 +52,7 @@ final class StatusPorts {
             Path logDirectory) {
         this.statusSource = statusSource;
         this.closeables = closeables;
-        Config.Metrics wanted = statusSource.config().metrics();
+        Config.Metrics wanted = statusSource.config().monitoring().metrics();
         this.metrics = new Metrics(statusSource, wanted != null && wanted.exportJvm());
         closeables.push(metrics);
         closeables.push(queryRoutes);
@@ -85,7 +85,7 @@ final class StatusPorts {
             return 0;
         }
         try {
-            Path file = admin.tokenFile();
+            Path file = admin.access().tokenFile();
             String token = file == null ? null : AdminToken.write(file);
             var reports = new AdminReports(statusSource, zooKeeperStatus, metrics);
             Router router =
@@ -113,7 +113,7 @@ final class StatusPorts {
     /// Opens the metrics port and returns its number; 0 for none.
     int openMetrics() throws StartFailure {
         Config config = statusSource.config();
-        Config.Metrics wanted = config.metrics();
+        Config.Metrics wanted = config.monitoring().metrics();
         if (wanted == null) {
             return 0;
         }

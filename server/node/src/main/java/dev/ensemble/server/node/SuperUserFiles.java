@@ -40,8 +40,8 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
 
     private SuperUserFiles(Config.SuperUser files, Config.Auth auth, SuperuserDigests digests) {
         this.files = files;
-        this.algorithm = auth.digestAlgorithm();
-        this.configuredDigest = auth.superDigest();
+        this.algorithm = auth.digest().algorithm();
+        this.configuredDigest = auth.digest().superDigest();
         this.digests = digests;
     }
 

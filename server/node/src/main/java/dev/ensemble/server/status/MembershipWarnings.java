@@ -22,7 +22,7 @@ public final class MembershipWarnings {
             return List.of();
         }
         // An operator generates the file and changes the membership itself.
-        String remedy = config.admin().operatorKeys() == null ? REMEDY : "";
+        String remedy = config.admin().access().operatorKeys() == null ? REMEDY : "";
         var declared = config.membership().declared().members();
         var committed = inForce.members();
         var warnings = new ArrayList<String>();

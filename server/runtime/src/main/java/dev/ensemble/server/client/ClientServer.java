@@ -288,7 +288,7 @@ public final class ClientServer implements AutoCloseable {
                 reject(
                         channel,
                         remote,
-                        CloseReason.tooManyHandshakes(tls.settings().maxHandshakes()));
+                        CloseReason.tooManyHandshakes(tls.settings().handshakes().limit()));
                 return;
             }
             channel.pipeline().addLast(security);

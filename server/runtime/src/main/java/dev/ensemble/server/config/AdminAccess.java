@@ -30,7 +30,7 @@ public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable
         if (admin.endpoint().port() == 0) {
             throw unreachable(file, "admin.serverPort=0, which is any free port", "set a number");
         }
-        Path token = admin.tokenFile();
+        Path token = admin.access().tokenFile();
         if (token == null) {
             throw unreachable(file, "no admin.tokenFile", "set it to the path of a new file");
         }
@@ -66,14 +66,7 @@ public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable
             myid = myidFor("ssl.quorum.trustStore.location", config);
         }
         TlsSettings members = Objects.requireNonNull(new TlsConfig(values, myid).read().members());
-        return new TlsDialer.Settings(
-                needsKey ? members.keyStore() : null,
-                members.trustStore(),
-                members.protocols(),
-                members.ciphers(),
-                false,
-                false,
-                false);
+        return new TlsDialer.Settings(needsKey ? members.keyStore() : null, members.trustStore(), members.algorithms(), false, TlsSettings.Revocation.NONE);
     }
 
     /// Returns the member's id if the key's value depends on it, and 0 otherwise.

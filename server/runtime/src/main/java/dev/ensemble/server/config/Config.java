@@ -36,32 +36,24 @@ import java.util.concurrent.TimeUnit;
 /// [dev.ensemble.server.node.ConfigReloader] applies later changes to the file.
 ///
 /// @param dataLogDir equals `dataDir` unless the file sets it
-/// @param metrics null if there is no metrics port
-/// @param pauses null if the pause monitor is off
-/// @param fsyncWarningMillis a log sync that takes longer causes a warning
-/// @param text the file as it was read, without secrets
-/// @param hash of the values in use, as `/v1/status` shows it (`docs/http-api.md`)
 /// @param warnings one line each: keys without effect, and questionable values
 public record Config(
         int myid,
         Path dataDir,
         Path dataLogDir,
-        Timing timing,
-        Clients clients,
-        Auth auth,
-        Znodes znodes,
-        Tls tls,
-        Storage storage,
-        Sessions sessions,
-        Membership membership,
-        Admin admin,
-        @Nullable Metrics metrics,
-        @Nullable Pauses pauses,
-        int fsyncWarningMillis,
-        String text,
-        String hash,
-        List<String> warnings,
-        ConfigFile file) {
+        Auth auth, Tls tls, Features features, Monitoring monitoring, Reloadable reloadable, List<String> warnings, ConfigFile file) {
+
+    /// The groups with values that may change while a member runs.
+    ///
+    /// @param hash of the values in use, as `/v1/status` shows it (`docs/http-api.md`)
+    public record Reloadable(Timing timing, Clients clients, Storage storage, Membership membership, Admin admin, String hash) {}
+
+    /// Optional behavior of the tree and of sessions.
+    public record Features(Znodes znodes, Sessions sessions) {}
+
+    /// @param metrics null if there is no metrics port
+    /// @param pauses null if the pause monitor is off
+    public record Monitoring(@Nullable Metrics metrics, @Nullable Pauses pauses) {}
 
     /// Intervals and timeouts.
     ///
@@ -134,10 +126,6 @@ public record Config(
     /// Authentication and authorization.
     ///
     /// @param skipAcl whether every request is allowed regardless of ACLs
-    /// @param superDigest `user:base64` of the superuser, who bypasses ACLs; null if the file has
-    ///   none
-    /// @param superUser files with additional superuser credentials; null if there are none
-    /// @param digestAlgorithm a name that [MessageDigest] supports
     /// @param x509 null if that scheme is off
     /// @param sasl null if that scheme is off
     /// @param ensembles names that clients may expect of this ensemble, where empty allows any;
@@ -147,16 +135,21 @@ public record Config(
     /// @param mirrorLogin how a mirror logs in to ZooKeeper's leader; null if it does not use SASL
     public record Auth(
             boolean skipAcl,
-            boolean digestEnabled,
-            @Nullable String superDigest,
-            @Nullable SuperUser superUser,
-            String digestAlgorithm,
+            Digest digest,
             @Nullable X509Scheme x509,
             @Nullable SaslScheme sasl,
             @Nullable Set<String> ensembles,
             Set<String> enforced,
             @Nullable KerberosSettings kerberos,
             @Nullable SaslLogin mirrorLogin) {}
+
+    /// The scheme `digest`.
+    ///
+    /// @param superDigest `user:base64` of the superuser, who bypasses ACLs; null if the file has
+    ///   none
+    /// @param superUser files with additional superuser credentials; null if there are none
+    /// @param algorithm a name that [MessageDigest] supports
+    public record Digest(boolean enabled, @Nullable String superDigest, @Nullable SuperUser superUser, String algorithm) {}
 
     /// Files with the superuser's credentials, which may change while the member runs.
     ///
@@ -222,13 +215,14 @@ public record Config(
     /// @param scrubIntervalMillis time between scrubbing passes; 0 for passes only on request
     /// @param trustEmptyLog whether startup accepts the loss of the log if there is a checkpoint
     ///   but `dataLogDir` is empty
+    /// @param fsyncWarningMillis a log sync that takes longer causes a warning
     public record Storage(
             int lowWaterMegabytes,
             double snapshotSizeFactor,
             StoreOptions.LogRetention tail,
             HistoryLimits history,
             long scrubIntervalMillis,
-            boolean trustEmptyLog) {
+            boolean trustEmptyLog, int fsyncWarningMillis) {
         public static final long LOW_WATER_BYTES = 256L << 20;
 
         /// Returns the low-water mark in bytes; negative if it depends on the volume.
@@ -342,34 +336,15 @@ public record Config(
     /// The admin port.
     ///
     /// @param commandUrl path of ZooKeeper's admin commands
-    /// @param tokenFile where the process writes the token that a drain must present; null if there
-    ///   is no drain over HTTP
-    /// @param operatorKeys file with the public keys of operators, which may change the ensemble
-    ///   from any host; null for none
     /// @param snapshotIntervalMillis minimum time between two snapshots
-    /// @param openCommands commands that expose data or are expensive, but are open to everyone
     /// @param required whether the file sets the port, so that the member does not start without it
-    /// @param hostNames additional names allowed in the `Host` header, in lowercase; each may begin
-    ///   with `*`
-    /// @param tokenMayWrite whether the admin token and permits may change znodes
     /// @param console whether the web console is served
-    /// @param trusted an ACL that grants everything to the identities that this port trusts, in
-    ///   addition to the superuser
     public record Admin(
             boolean enabled,
             Endpoint endpoint,
             String commandUrl,
             int idleTimeoutMillis,
-            @Nullable Path tokenFile,
-            @Nullable Path operatorKeys,
-            boolean snapshotEnabled,
-            int snapshotIntervalMillis,
-            Set<String> openCommands,
-            boolean required,
-            Set<String> hostNames,
-            boolean tokenMayWrite,
-            boolean console,
-            List<Acl> trusted) {
+            boolean snapshotEnabled, int snapshotIntervalMillis, boolean required, boolean console, Access access) {
         /// Commands that expose client activity or are expensive. Callers on other hosts need a
         /// trusted identity for them.
         public static final Set<String> SENSITIVE_COMMANDS =
@@ -383,6 +358,20 @@ public record Config(
                                 "watches",
                                 "watches_by_path"));
     }
+
+    /// Who may do what on the admin port.
+    ///
+    /// @param tokenFile where the process writes the token that a drain must present; null if there
+    ///   is no drain over HTTP
+    /// @param operatorKeys file with the public keys of operators, which may change the ensemble
+    ///   from any host; null for none
+    /// @param openCommands commands that expose data or are expensive, but are open to everyone
+    /// @param hostNames additional names allowed in the `Host` header, in lowercase; each may begin
+    ///   with `*`
+    /// @param tokenMayWrite whether the admin token and permits may change znodes
+    /// @param trusted an ACL that grants everything to the identities that this port trusts, in
+    ///   addition to the superuser
+    public record Access(@Nullable Path tokenFile, @Nullable Path operatorKeys, Set<String> openCommands, Set<String> hostNames, boolean tokenMayWrite, List<Acl> trusted) {}
 
     /// The port for Prometheus.
     ///
@@ -441,35 +430,19 @@ public record Config(
     }
 
     /// Returns a copy with new values for everything that may change while a member runs.
-    Config with(
-            Timing otherTiming,
-            Clients otherClients,
-            Storage otherStorage,
-            Membership otherMembership,
-            Admin otherAdmin,
-            int otherFsyncWarningMillis,
-            String otherHash) {
-        return new Config(
-                myid,
-                dataDir,
-                dataLogDir,
-                otherTiming,
-                otherClients,
-                auth,
-                znodes,
-                tls,
-                otherStorage,
-                sessions,
-                otherMembership,
-                otherAdmin,
-                metrics,
-                pauses,
-                otherFsyncWarningMillis,
-                text,
-                otherHash,
-                warnings,
-                file);
-    }
+    Config with(Reloadable other) { return new Config(myid, dataDir, dataLogDir, auth, tls, features, monitoring, other, warnings, file); }
+
+public Timing timing() { return reloadable.timing(); }
+
+public Clients clients() { return reloadable.clients(); }
+
+public Storage storage() { return reloadable.storage(); }
+
+public Membership membership() { return reloadable.membership(); }
+
+public Admin admin() { return reloadable.admin(); }
+
+public String hash() { return reloadable.hash(); }
 
     /// Returns this member as the file declares it.
     public QuorumConfig.Server self() {

@@ -55,6 +55,21 @@ public final class ConfigFile {
         return text;
     }
 
+    /// Returns the text of the file for admin commands that anyone may run. Only known keys show
+    /// their values, since the value of an unknown key may be a secret.
+    public String textWithoutSecrets() {
+        var text = new StringBuilder();
+        for (Map.Entry<String, String> entry : entriesAtStart) {
+            String bare = ConfigValues.withoutPrefix(entry.getKey());
+            boolean shown = !ConfigKeys.isSecret(bare) && ConfigKeys.support(bare) != null;
+            text.append(entry.getKey())
+                    .append('=')
+                    .append(shown ? entry.getValue() : "***")
+                    .append('\n');
+        }
+        return text.toString();
+    }
+
     /// Returns the `dynamicConfigFile`; null if there is none.
     public @Nullable Path dynamicPath() {
         return dynamicPath;

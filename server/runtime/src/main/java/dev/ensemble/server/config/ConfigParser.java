@@ -85,15 +85,8 @@ public final class ConfigParser {
                 new ConfigParser(
                         file, inForce, withOptions(new ConfigValues(inForce), file.jvmOptions()));
         Config next =
-                running.with(
-                        parser.timing(running.membership().standalone()),
-                        new ClientConfig(parser.values).read(running.clients().endpoint()),
-                        parser.storage(),
-                        parser.changedMembership(running, now, dynamicText)
-                                .withPreferredLeader(parser.values.number("preferredLeader")),
-                        admin(parser.values),
-                        parser.fsyncWarningMillis(),
-                        ConfigFile.hash(inForce));
+                running.with(new Config.Reloadable(parser.timing(running.membership().standalone()), new ClientConfig(parser.values).read(running.clients().endpoint()), parser.storage(), parser.changedMembership(running, now, dynamicText)
+                                .withPreferredLeader(parser.values.number("preferredLeader")), admin(parser.values), ConfigFile.hash(inForce)));
         return new Reloaded(
                 next,
                 ConfigFile.hashedLines(inForce),
@@ -181,26 +174,12 @@ public final class ConfigParser {
         membership.checkPeerType();
         Path logDir = values.path("dataLogDir");
         Path dataLogDir = logDir == null ? dataDir : logDir;
-        return new Config(
-                myid,
-                dataDir,
-                dataLogDir,
-                timing,
-                clients.read(clientEndpoint),
-                new AuthConfig(values, tls, membership).read(),
-                znodes(myid),
-                tls,
-                storage(),
-                clients.sessions(standalone),
-                membership.membership(),
-                admin(values),
-                metrics(),
-                pauses(),
-                fsyncWarningMillis(),
-                withoutSecrets(raw),
-                ConfigFile.hash(raw),
-                values.warnings(),
-                file);
+        Config.Clients clientPorts = clients.read(clientEndpoint);
+Config.Auth auth = new AuthConfig(values, tls, membership).read();
+var features = new Config.Features(znodes(myid), clients.sessions(standalone));
+var reloadable = new Config.Reloadable(timing, clientPorts, storage(), membership.membership(), admin(values), ConfigFile.hash(raw));
+var monitoring = new Config.Monitoring(metrics(), pauses());
+return new Config(myid, dataDir, dataLogDir, auth, tls, features, monitoring, reloadable, values.warnings(), file);
     }
 
     /// Warns about each key without effect, and rejects keys that request an unsupported
@@ -341,20 +320,10 @@ public final class ConfigParser {
                         values.number("znode.container.maxNeverUsedIntervalMs")));
     }
 
-    private int fsyncWarningMillis() throws InvalidConfig {
-        return values.number("fsync.warningthresholdms");
-    }
-
     private Config.Storage storage() throws InvalidConfig {
-        return new Config.Storage(
-                values.number("disk.lowWaterMegabytes"),
-                values.decimal("snapshotSizeFactor"),
-                tail(),
-                new HistoryLimits(
+        return new Config.Storage(values.number("disk.lowWaterMegabytes"), values.decimal("snapshotSizeFactor"), tail(), new HistoryLimits(
                         (long) values.number("history.megabytes") << 20,
-                        TimeUnit.HOURS.toMillis(values.number("history.hours"))),
-                TimeUnit.HOURS.toMillis(values.number("scrub.intervalHours")),
-                values.isOn("dataLogDir.trust.empty"));
+                        TimeUnit.HOURS.toMillis(values.number("history.hours"))), TimeUnit.HOURS.toMillis(values.number("scrub.intervalHours")), values.isOn("dataLogDir.trust.empty"), values.number("fsync.warningthresholdms"));
     }
 
     private StoreOptions.LogRetention tail() throws InvalidConfig {
@@ -369,25 +338,12 @@ public final class ConfigParser {
         if (!url.startsWith("/")) {
             throw InvalidConfig.of("admin.commandURL", url, "it must start with /");
         }
-        return new Config.Admin(
-                values.isOn("admin.enableServer"),
-                new Endpoint(
+        return new Config.Admin(values.isOn("admin.enableServer"), new Endpoint(
                         values.textOrDefault("admin.serverAddress"),
-                        values.number("admin.serverPort")),
-                url,
-                values.number("admin.idleTimeout"),
-                values.path("admin.tokenFile"),
-                values.path("admin.operatorKeys"),
-                values.isOn("admin.snapshot.enabled"),
-                // ZooKeeper's default is 300000, which it treats as microseconds.
-                values.number("admin.rateLimiterIntervalInMS"),
-                openCommands(values),
-                Stream.of("serverPort", "serverAddress", "tokenFile", "operatorKeys")
-                        .anyMatch(key -> values.has("admin." + key)),
-                hostNames(values),
-                values.isOn("admin.tokenMayWrite"),
-                values.isOn("admin.console"),
-                AuthConfig.trustedIdentities(values));
+                        values.number("admin.serverPort")), url, values.number("admin.idleTimeout"), values.isOn("admin.snapshot.enabled"), 
+// ZooKeeper's default is 300000, which it treats as microseconds.
+                values.number("admin.rateLimiterIntervalInMS"), Stream.of("serverPort", "serverAddress", "tokenFile", "operatorKeys")
+                        .anyMatch(key -> values.has("admin." + key)), values.isOn("admin.console"), new Config.Access(values.path("admin.tokenFile"), values.path("admin.operatorKeys"), openCommands(values), hostNames(values), values.isOn("admin.tokenMayWrite"), AuthConfig.trustedIdentities(values)));
     }
 
     private static Set<String> hostNames(ConfigValues values) throws InvalidConfig {
@@ -454,18 +410,4 @@ public final class ConfigParser {
         return values.isOn("jvm.pause.monitor") ? pauses : null;
     }
 
-    /// Returns the text of the file for admin commands that anyone may run. Only known keys show
-    /// their values, since the value of an unknown key may be a secret.
-    private static String withoutSecrets(List<Map.Entry<String, String>> entries) {
-        var text = new StringBuilder();
-        for (Map.Entry<String, String> entry : entries) {
-            String bare = ConfigValues.withoutPrefix(entry.getKey());
-            boolean shown = !ConfigKeys.isSecret(bare) && ConfigKeys.support(bare) != null;
-            text.append(entry.getKey())
-                    .append('=')
-                    .append(shown ? entry.getValue() : "***")
-                    .append('\n');
-        }
-        return text.toString();
-    }
 }

@@ -84,14 +84,7 @@ final class TlsConfig {
             return null;
         }
         rejectClasses(CLIENT);
-        return new TlsDialer.Settings(
-                store(CLIENT + "keyStore."),
-                store(CLIENT + "trustStore."),
-                protocols(CLIENT),
-                list(CLIENT + "ciphersuites"),
-                values.isOn(CLIENT + "hostnameVerification"),
-                values.isOn(CLIENT + "crl"),
-                values.isOn(CLIENT + "ocsp"));
+        return new TlsDialer.Settings(store(CLIENT + "keyStore."), store(CLIENT + "trustStore."), new TlsSettings.Algorithms(protocols(CLIENT), list(CLIENT + "ciphersuites")), values.isOn(CLIENT + "hostnameVerification"), new TlsSettings.Revocation(values.isOn(CLIENT + "crl"), values.isOn(CLIENT + "ocsp")));
     }
 
     private @Nullable Endpoint secureEndpoint() throws InvalidConfig {
@@ -129,20 +122,7 @@ final class TlsConfig {
                             + (quorum ? "" : ", or " + prefix + "clientAuth must be none"));
         }
         boolean verify = values.isOn(prefix + "hostnameVerification");
-        return new TlsSettings(
-                prefix,
-                keyStore,
-                trustStore,
-                protocols(prefix),
-                list(prefix + "ciphersuites"),
-                clientAuth,
-                values.isOn(prefix + "crl"),
-                values.isOn(prefix + "ocsp"),
-                verify,
-                verify && values.isOn(prefix + "clientHostnameVerification", quorum),
-                values.number(prefix + "handshakeDetectionTimeoutMillis"),
-                Math.max(0, handshakeLimit()),
-                reload);
+        return new TlsSettings(prefix, keyStore, trustStore, new TlsSettings.Algorithms(protocols(prefix), list(prefix + "ciphersuites")), clientAuth, new TlsSettings.Revocation(values.isOn(prefix + "crl"), values.isOn(prefix + "ocsp")), verify, verify && values.isOn(prefix + "clientHostnameVerification", quorum), new TlsSettings.Handshakes(values.number(prefix + "handshakeDetectionTimeoutMillis"), Math.max(0, handshakeLimit())), reload);
     }
 
     private int handshakeLimit() throws InvalidConfig {

@@ -184,14 +184,14 @@ final class ConfigKeysTest {
                 config.timing(),
                 config.clients(),
                 config.auth(),
-                config.znodes(),
+                config.features().znodes(),
                 config.storage(),
-                config.sessions(),
+                config.features().sessions(),
                 config.membership(),
                 config.admin(),
-                "" + config.metrics(),
-                "" + config.pauses(),
-                config.fsyncWarningMillis());
+                "" + config.monitoring().metrics(),
+                "" + config.monitoring().pauses(),
+                config.storage().fsyncWarningMillis());
     }
 
     @Test

@@ -103,28 +103,13 @@ final class ConfigTest {
                         true),
                 config.clients());
         assertEquals(
-                new Config.Auth(
-                        false, true, null, null, "SHA1", null, null, null, Set.of(), null, null),
+                new Config.Auth(false, new Config.Digest(true, null, null, "SHA1"), null, null, null, Set.of(), null, null),
                 config.auth());
         assertEquals(
-                new Config.Admin(
-                        true,
-                        new Endpoint("0.0.0.0", 8080),
-                        "/commands",
-                        30000,
-                        null,
-                        null,
-                        true,
-                        300,
-                        Set.of(),
-                        false,
-                        Set.of(),
-                        false,
-                        true,
-                        List.of()),
+                new Config.Admin(true, new Endpoint("0.0.0.0", 8080), "/commands", 30000, true, 300, false, true, new Config.Access(null, null, Set.of(), Set.of(), false, List.of())),
                 config.admin());
-        assertNull(config.metrics());
-        assertEquals(1000, config.fsyncWarningMillis());
+        assertNull(config.monitoring().metrics());
+        assertEquals(1000, config.storage().fsyncWarningMillis());
         assertTrue(config.membership().standalone());
         assertEquals(Config.Bootstrap.UNANIMOUS, config.membership().bootstrap());
         assertFalse(config.membership().reconfigEnabled());
@@ -152,9 +137,9 @@ final class ConfigTest {
                         2);
         assertEquals(new Endpoint("0.0.0.0", 2182), config.clients().endpoint());
         assertEquals(new Config.Timing(1000, 20, 4, 2000, 20000, 100, 400), config.timing());
-        assertEquals(Path.of("/run/ensemble/token"), config.admin().tokenFile());
+        assertEquals(Path.of("/run/ensemble/token"), config.admin().access().tokenFile());
         assertEquals(
-                new Config.Metrics(new Endpoint("0.0.0.0", 7001), true, true), config.metrics());
+                new Config.Metrics(new Endpoint("0.0.0.0", 7001), true, true), config.monitoring().metrics());
         Config.Membership membership = config.membership();
         assertEquals("0f3c-77", membership.declared().id());
         assertEquals(Config.Bootstrap.BOOTSTRAPPED, membership.bootstrap());
@@ -601,7 +586,7 @@ final class ConfigTest {
     void secretsOfTheFileAreNotInTheRecord() throws Exception {
         Config config = alone("ssl.keyStore.password=hunter2\n");
         assertFalse(config.toString().contains("hunter2"));
-        assertFalse(config.text().contains("hunter2"));
+        assertFalse(config.file().textWithoutSecrets().contains("hunter2"));
     }
 
     @Test

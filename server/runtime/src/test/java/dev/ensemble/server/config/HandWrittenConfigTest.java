@@ -268,8 +268,9 @@ final class HandWrittenConfigTest {
     })
     void theShownFileHasNoSecrets(String line) throws Exception {
         Config config = load("tickTime=1500\n" + line.replace("\\\\", "\\").replace("\\n", "\n"));
-        assertFalse(config.text().contains("winter"), config.text());
-        assertTrue(config.text().contains("tickTime=1500\n"), config.text());
+        String shown = config.file().textWithoutSecrets();
+assertFalse(shown.contains("winter"), shown);
+        assertTrue(shown.contains("tickTime=1500\n"), shown);
         assertFalse(config.warnings().toString().contains("winter"), "" + config.warnings());
     }
 

@@ -15,12 +15,9 @@ import java.util.List;
 /// A member's data as found on disk at startup.
 ///
 /// @param identity with the start counter already raised and stored
-/// @param checkpointZxid zxid of the checkpoint; the entries of `log` follow it
-/// @param stateEnsemble configuration in the checkpoint
 /// @param tree tree at `committedZxid`
-/// @param log all entries after `checkpointZxid`, committed or not
-/// @param committedZxid highest zxid known to be committed, from `checkpointZxid` to the end of the
-///   log
+/// @param log all entries after the checkpoint, committed or not
+/// @param committedZxid highest zxid known to be committed, from the checkpoint to the log end
 /// @param damage what the log lacks until a leader has repaired it; null if it is intact
 /// @param seenStarts highest start counter that this member has seen of each other disk
 /// @param warnings messages for the administrator
@@ -28,14 +25,16 @@ public record RecoveredData(
         MemberIdentity identity,
         long acceptedEpoch,
         long currentEpoch,
-        long checkpointZxid,
-        QuorumConfig stateEnsemble,
+        Checkpoint checkpoint,
         Tree tree,
         List<LogEntry> log,
         long committedZxid,
         @Nullable LogDamage damage,
         StartCounters seenStarts,
         List<String> warnings) {
+    /// The zxid of the checkpoint, and the configuration in it.
+    public record Checkpoint(long zxid, QuorumConfig ensemble) {}
+
     public RecoveredData {
         log = List.copyOf(log);
         warnings = List.copyOf(warnings);
@@ -43,7 +42,7 @@ public record RecoveredData(
 
     /// Returns the zxid of the last log entry, or of the checkpoint if the log is empty.
     public long logEnd() {
-        return log.isEmpty() ? checkpointZxid : log.getLast().zxid();
+        return log.isEmpty() ? checkpoint.zxid() : log.getLast().zxid();
     }
 
     /// Returns whether the member lost its data after it had joined an ensemble. It must rejoin as
@@ -72,7 +71,7 @@ public record RecoveredData(
                 + " and "
                 + currentEpoch
                 + ", state of "
-                + Zxid.text(checkpointZxid)
+                + Zxid.text(checkpoint.zxid())
                 + ", committed "
                 + Zxid.text(committedZxid)
                 + ", log end "

@@ -256,7 +256,7 @@ final class DamageRecoveryTest {
         disk.delete("state.1");
         RecoveredData found = start();
         assertNull(found.damage());
-        assertEquals(zxid(39), found.checkpointZxid());
+        assertEquals(zxid(39), found.checkpoint().zxid());
         assertEquals(zxid(40), found.logEnd());
         assertEquals(tree(39).digest(), start().tree().digest());
     }

@@ -89,7 +89,7 @@ final class StartupRecoveryTest {
             RecoveredData found = store.recovered();
             assertEquals(identity.incarnation(), found.identity().incarnation());
             assertEquals(Map.of(1, 5L), found.identity().voterIncarnations());
-            assertEquals(Zxid.of(1, 30), found.checkpointZxid());
+            assertEquals(Zxid.of(1, 30), found.checkpoint().zxid());
             assertEquals(10, found.log().size());
             assertEquals(Zxid.of(1, 40), found.logEnd());
             assertEquals(Zxid.of(1, 39), found.committedZxid());

@@ -183,7 +183,7 @@ final class StoreModel {
                 || found.committedZxid() > moment.committed()) {
             return false;
         }
-        var behind = moment.history().tailMap(found.checkpointZxid(), false);
+        var behind = moment.history().tailMap(found.checkpoint().zxid(), false);
         if (found.log().size() != behind.size()) {
             return false;
         }

@@ -96,7 +96,7 @@ final class TwoVolumesTest {
             RecoveredData found = store.recovered();
             assertEquals(List.of(), found.warnings());
             assertEquals(identity.incarnation(), found.identity().incarnation());
-            assertEquals(Zxid.of(1, 3), found.checkpointZxid());
+            assertEquals(Zxid.of(1, 3), found.checkpoint().zxid());
             assertEquals(Zxid.of(1, 5), found.logEnd());
             assertThrows(StoreException.class, () -> open("s", "l", 1), "it is in use");
         }

@@ -353,7 +353,7 @@ final class AdminCallersTest {
     private void issueAsThePlugin(String secret, String option) {
         String[] arguments = {
             "--admin=127.0.0.1:" + server.node().ports().admin(),
-            "--token-file=" + statusSource.config().admin().tokenFile(),
+            "--token-file=" + statusSource.config().admin().access().tokenFile(),
             "--sha256=" + Config.sha256(secret),
             option
         };
@@ -384,6 +384,7 @@ final class AdminCallersTest {
                 file.text().replace("admin.tokenMayWrite=true\n", "")
                         + (allowed ? "admin.tokenMayWrite=true\n" : ""));
         Await.until(
-                "the reloaded key", () -> statusSource.config().admin().tokenMayWrite() == allowed);
+                "the reloaded key",
+                () -> statusSource.config().admin().access().tokenMayWrite() == allowed);
     }
 }

@@ -33,10 +33,10 @@ final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf>
         this.protocol = protocol;
         this.load = load;
         this.random = random;
-        this.data = new byte[load.plan().dataBytes()];
-        int rate = load.plan().ratePerSecond();
+        this.data = new byte[load.plan().mix().bytes()];
+        int rate = load.plan().mix().rate();
         this.intervalNanos =
-                rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) * load.plan().connections() / rate;
+                rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) * load.plan().mix().connections() / rate;
     }
 
     @Override
@@ -102,7 +102,7 @@ final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf>
         }
         ByteBuf batch = channel.alloc().buffer(count * (96 + data.length));
         for (int i = 0; i < count; i++) {
-            boolean read = random.nextInt(100) < load.plan().readPercent();
+            boolean read = random.nextInt(100) < load.plan().mix().reads();
             String path = load.path(random.nextInt(load.plan().znodes()));
             // The token is the start time, with the lowest bit set for a read.
             long token = (intervalNanos == 0 ? now : dueNanos) << 1;
@@ -119,7 +119,7 @@ final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf>
 
     /// Returns how many requests may be sent now.
     private int sendable(long now) {
-        int room = load.plan().outstanding() - pending;
+        int room = load.plan().mix().outstanding() - pending;
         if (intervalNanos == 0) {
             return room;
         }

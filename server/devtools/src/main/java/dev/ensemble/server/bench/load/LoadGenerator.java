@@ -65,8 +65,8 @@ public final class LoadGenerator {
         for (int i = 0; i < paths.length; i++) {
             paths[i] = root + "/" + i;
         }
-        this.connecting = new CountDownLatch(plan.connections());
-        this.closing = new CountDownLatch(plan.connections());
+        this.connecting = new CountDownLatch(plan.mix().connections());
+        this.closing = new CountDownLatch(plan.mix().connections());
     }
 
     /// Runs a load test.
@@ -74,14 +74,14 @@ public final class LoadGenerator {
     /// @throws IOException if the servers cannot be reached or reject the creation of the znodes
     public static LoadResult run(LoadPlan plan) throws IOException, InterruptedException {
         String root = "/bench-" + Long.toHexString(System.nanoTime());
-        return new LoadGenerator(plan, root, () -> new ZooKeeperProtocol(plan.outstanding())).run();
+        return new LoadGenerator(plan, root, () -> new ZooKeeperProtocol(plan.mix().outstanding())).run();
     }
 
     /// Runs a load test on etcd, with a key in place of each znode. The keys are not deleted.
     static LoadResult run(LoadPlan plan, EtcdCluster etcd)
             throws IOException, InterruptedException {
         var load = new LoadGenerator(plan, "/bench-" + "0".repeat(12), EtcdProtocol::new);
-        etcd.putAll(List.of(load.paths), new byte[plan.dataBytes()]);
+        etcd.putAll(List.of(load.paths), new byte[plan.mix().bytes()]);
         return load.measure();
     }
 
@@ -109,7 +109,7 @@ public final class LoadGenerator {
     }
 
     private void prepare(Client client) throws IOException {
-        byte[] data = new byte[plan.dataBytes()];
+        byte[] data = new byte[plan.mix().bytes()];
         create(client, root, data);
         Requests.pipeline(
                 client, paths.length, MAX_PENDING, i -> createRequest(paths[i], data), true);
@@ -157,7 +157,7 @@ public final class LoadGenerator {
             measuring = true;
             TimeUnit.NANOSECONDS.sleep(plan.duration().toNanos());
             // At a fixed rate the pending requests count too, since they may be the slowest.
-            measuring = plan.ratePerSecond() > 0;
+            measuring = plan.mix().rate() > 0;
             sending = false;
             double seconds = (System.nanoTime() - start) / 1e9;
             var cpuNanos = new LinkedHashMap<Long, Long>();
@@ -191,7 +191,7 @@ public final class LoadGenerator {
 
     private void connect(MultiThreadIoEventLoopGroup group) {
         var random = new SplittableRandom(plan.seed());
-        for (int i = 0; i < plan.connections(); i++) {
+        for (int i = 0; i < plan.mix().connections(); i++) {
             InetSocketAddress address =
                     plan.where().addresses().get(i % plan.where().addresses().size());
             SplittableRandom choices = random.split();

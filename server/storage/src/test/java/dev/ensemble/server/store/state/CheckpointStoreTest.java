@@ -275,7 +275,7 @@ final class CheckpointStoreTest {
                 assertEquals(tree.digest(), found.tree().digest());
                 assertEquals(tree.zxid(), found.logEnd());
                 assertEquals(tree.zxid(), found.committedZxid());
-                assertEquals(tree.ensemble(), found.stateEnsemble());
+                assertEquals(tree.ensemble(), found.checkpoint().ensemble());
             }
         }
         try (var names = Files.list(directory)) {
