@@ -88,7 +88,7 @@ final class KeyStores {
                 path.addCertStore(
                         CertStore.getInstance(
                                 "Collection", new CollectionCertStoreParameters(revoked)));
-                path.addCertPathChecker(revocation(revocation.crl(), revocation.ocsp()));
+                path.addCertPathChecker(revocationChecker(revocation));
             }
             var factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(new CertPathTrustManagerParameters(path));
@@ -100,15 +100,15 @@ final class KeyStores {
 
     /// With both options Java queries the OCSP responder first, then the CRLs. With CRLs only, it
     /// never queries the responder.
-    private static PKIXRevocationChecker revocation(boolean crl, boolean ocsp)
+    private static PKIXRevocationChecker revocationChecker(TlsSettings.Revocation wanted)
             throws GeneralSecurityException {
         var checker =
                 (PKIXRevocationChecker) CertPathBuilder.getInstance("PKIX").getRevocationChecker();
         var options = EnumSet.noneOf(PKIXRevocationChecker.Option.class);
-        if (!ocsp) {
+        if (!wanted.ocsp()) {
             options.add(PKIXRevocationChecker.Option.PREFER_CRLS);
         }
-        if (!ocsp || !crl) {
+        if (!wanted.ocsp() || !wanted.crl()) {
             options.add(PKIXRevocationChecker.Option.NO_FALLBACK);
         }
         checker.setOptions(options);

@@ -180,7 +180,7 @@ public final class AdminReports {
     }
 
     void lastSnapshot(JsonObject json, MemberStatus status) {
-        Checkpointer checkpointer = statusSource.checkpointer();
+        Checkpointer checkpointer = statusSource.storage().checkpointer();
         json.put("zxid", Long.toHexString(checkpointer.storedZxid()))
                 .put("timestamp", checkpointer.storedSeconds());
     }
@@ -241,7 +241,7 @@ public final class AdminReports {
                                 .put("packets_received", stats.received())
                                 .put(
                                         "fsync_threshold_exceed_count",
-                                        statusSource.store().metrics().slowSyncs())
+                                        statusSource.storage().log().slowSyncs())
                                 .put("client_response_stats", sizes.fields())
                                 .put("provider_null", false)
                                 .put("server_state", zooKeeperStatus.mode())

@@ -134,7 +134,7 @@ public final class BackupHandler {
         public HeldTree hold(int myid) {
             Tree tree = tree();
             var header = BackupFile.Header.of(tree, myid, System.currentTimeMillis());
-            PinnedTree pinned = statusSource.store().oldVersions().pin(tree, "backup");
+            PinnedTree pinned = statusSource.storage().oldVersions().pin(tree, "backup");
             return new HeldTree(header, pinned, pinned::close);
         }
     }

@@ -101,8 +101,7 @@ public final class MemberRoutes {
         if (statusSource.latest() == null) {
             throw new QueryFailure(503, "the member is still starting");
         }
-        return statusSource
-                .scrubber()
+        return statusSource.storage().scrubber()
                 .runNow()
                 .thenApply(status -> Response.json(ScrubReport.json(status)))
                 .exceptionally(_ -> new QueryFailure(503, "the member is stopping").toResponse());

@@ -64,7 +64,7 @@ final class SnapshotCommands {
             throw new QueryFailure(429, "snapshot has been called too often, try again later");
         }
         Tree tree = statusSource.tree();
-        Watchdog.DiskSpace space = statusSource.diskSpace();
+        Watchdog.DiskSpace space = statusSource.storage().space().get();
         long bytes = tree.approximateDataSize() + (long) tree.znodeCount() * ZNODE_BYTES;
         if (space.freeBytes() - bytes < space.lowWaterBytes()) {
             throw new QueryFailure(
@@ -86,7 +86,7 @@ final class SnapshotCommands {
                 .name("admin-snapshot")
                 .daemon()
                 .start(() -> {
-                    try (var _ = statusSource.store().oldVersions().pinWhileWriting(tree)) {
+                    try (var _ = statusSource.storage().oldVersions().pinWhileWriting(tree)) {
                         HttpServer.Response response = writeSnapshot(tree, streaming);
                         snapshotRunning.set(false);
                         answer.complete(response);

@@ -1,5 +1,8 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.status.Metrics;
+import dev.ensemble.server.status.SecurityStatus;
+import dev.ensemble.server.status.StorageStatus;
 import dev.ensemble.server.admin.ChangeHandler;
 import dev.ensemble.server.admin.history.HistoryRoutes;
 import dev.ensemble.server.admin.query.MemberQueries;
@@ -298,23 +301,14 @@ final class NodeStartup {
             TlsKeys keys,
             List<String> portWarnings) {
         SuperUserFiles superUser = replication.authentication().superUser();
-        statusSource.started(
-                new StatusSource.Parts(
-                        context.memory(),
-                        storage.store(),
-                        network.links(),
-                        network.clients(),
-                        replication.checkpointer(),
-                        replication.loop(),
-                        watchdog,
-                        scrubber,
-                        replication.schemes(),
-                        storage.figures(),
-                        startPauseMonitor(),
-                        keys.members(),
-                        keys.clients(),
-                        () -> superUser == null ? null : superUser.status(),
-                        warnings(portWarnings, storage.recovered())));
+        Store store = storage.store();
+PeerLoop loop = replication.loop();
+statusSource.started(network.clients(), network.links(),
+new StorageStatus(store.metrics(), () -> store.undoFiles().bytes(), watchdog::space, store.oldVersions(), replication.checkpointer(), scrubber),
+new SecurityStatus(replication.schemes(), keys.members(), keys.clients(), () -> superUser == null ? null : superUser.status()),
+new Metrics.Sources(context.memory(), loop.statistics(), storage.figures(), startPauseMonitor()),
+new StatusSource.MemberThreads(watchdog::stuckThread, loop::sessionDeadlines),
+warnings(portWarnings, storage.recovered()));
     }
 
     private List<String> warnings(List<String> portWarnings, RecoveredData recovered) {

@@ -4,7 +4,7 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
-import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.status.Metrics;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.disk.StoreOptions;
@@ -27,7 +27,7 @@ record NodeStorage(
         Store store,
         RecoveredData recovered,
         MemberFactory factory,
-        StatusSource.StartupStats figures,
+        Metrics.StartupStats figures,
         long openedNanos) {
     private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
 
@@ -45,7 +45,7 @@ record NodeStorage(
                 new MemberFactory(config, context.memory(), context.recovery() != null, recovered);
         factory.checkEnsemble();
         long now = System.nanoTime();
-        var figures = StatusSource.StartupStats.of(now - openingNanos, recovered);
+        var figures = Metrics.StartupStats.of(now - openingNanos, recovered);
         return new NodeStorage(store, recovered, factory, figures, now);
     }
 

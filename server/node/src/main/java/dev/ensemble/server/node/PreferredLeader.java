@@ -48,7 +48,7 @@ final class PreferredLeader implements FileWatcher.WatchedFile {
         boolean isOffering =
                 statusSource.config().membership().preferredLeader() == myid
                         && statusSource.reasonNotReady() == null
-                        && !statusSource.diskSpace().low();
+                        && !statusSource.storage().space().get().low();
         links.leaderOffers().setOwn(isOffering);
         var preferred = new HashSet<>(links.leaderOffers().ofOthers());
         if (isOffering) {

@@ -162,7 +162,7 @@ public final class ServerNode implements AutoCloseable {
             return;
         }
         try {
-            statusSource.checkpointer().storeNow(status.usage().tree());
+            statusSource.storage().checkpointer().storeNow(status.usage().tree());
         } catch (IOException e) {
             LOG.atWarn()
                     .setCause(e)

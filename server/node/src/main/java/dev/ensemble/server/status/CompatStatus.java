@@ -233,7 +233,7 @@ public final class CompatStatus implements ServerInfo {
 
     @Override
     public CompletionStage<@Nullable SortedMap<Long, List<Long>>> sessionDeadlines() {
-        return statusSource.parts().loop().sessionDeadlines().thenApply(CompatStatus::byWallClock);
+        return statusSource.threads().sessionDeadlines().get().thenApply(CompatStatus::byWallClock);
     }
 
     private static @Nullable SortedMap<Long, List<Long>> byWallClock(

@@ -1,5 +1,8 @@
 package dev.ensemble.server.status;
 
+import dev.ensemble.server.store.RecoveredData;
+import dev.ensemble.server.metrics.SummarySnapshot;
+import dev.ensemble.server.metrics.Summary;
 import com.sun.management.UnixOperatingSystemMXBean;
 
 import dev.ensemble.server.client.stats.ClientCounter;
@@ -39,6 +42,28 @@ import java.util.TreeMap;
 /// This class writes Prometheus' text format itself, since Prometheus' library would append
 /// `_total` to counter names, which would break ZooKeeper's dashboards.
 public final class Metrics implements AutoCloseable {
+
+    /// The statistics that only metrics show.
+    ///
+    /// @param pauses null if the pause monitor is off
+    public record Sources(MemoryBudget memory, MemberStatistics times, StartupStats start, @Nullable PauseMonitor pauses) {}
+
+    /// Statistics of the last startup.
+    ///
+    /// @param loadMicros time to load the data
+    /// @param transactions number of transactions that were read from the log
+    /// @param wasDamaged whether some data was unusable, and must be copied from other members
+    public record StartupStats(
+            SummarySnapshot loadMicros, SummarySnapshot transactions, boolean wasDamaged) {
+        public static StartupStats of(long nanos, RecoveredData recovered) {
+            var micros = new Summary();
+            micros.add(nanos / 1000);
+            var read = new Summary();
+            read.add(recovered.log().size());
+            return new StartupStats(
+                    micros.snapshot(), read.snapshot(), recovered.hasMovedDataAside());
+        }
+    }
 
     private final StatusSource statusSource;
     private final @Nullable PrometheusMeterRegistry jvm;
@@ -120,7 +145,7 @@ public final class Metrics implements AutoCloseable {
         if (status == null) {
             return List.of();
         }
-        StatusSource.Parts parts = statusSource.parts();
+        Sources sources = statusSource.metricSources(); StorageStatus storage = statusSource.storage();
         var to = new MetricList();
         to.gauge("uptime", "Uptime in ms", statusSource.uptimeMillis());
         UnixOperatingSystemMXBean process = JvmMetrics.process();
@@ -130,16 +155,16 @@ public final class Metrics implements AutoCloseable {
             long most = process.getMaxFileDescriptorCount();
             to.gauge("max_file_descriptor_count", "Limit of open files and sockets", most);
         }
-        addTraffic(to, parts.clients().stats());
-        addMemory(to, parts.memory());
+        addTraffic(to, statusSource.clients().stats());
+        addMemory(to, sources.memory());
         addReplication(to, status);
         to.add(roundTrips());
-        addTimes(to, parts.loop().statistics());
-        addLog(to, parts.store().metrics());
+        addTimes(to, sources.times());
+        addLog(to, storage.log());
         to.gauge(
-                "history_bytes", "Disk space that history uses", parts.store().undoFiles().bytes());
-        addSpace(to, parts.watchdog().space(), status);
-        ScrubReport.addMetrics(to, parts.scrubber().status());
+                "history_bytes", "Disk space that history uses", storage.historyBytes().getAsLong());
+        addSpace(to, storage.space().get(), status);
+        ScrubReport.addMetrics(to, storage.scrubber().status());
         to.flag(
                 "former_zookeeper_leads",
                 "1 if the ZooKeeper ensemble that this member replaced still has a leader",
@@ -147,9 +172,9 @@ public final class Metrics implements AutoCloseable {
         to.time(
                 "snapshottime",
                 "Time to write a checkpoint in ms",
-                parts.checkpointer().flushMicros());
-        addStartup(to, parts.start());
-        PauseMonitor pauses = parts.pauses();
+                storage.checkpointer().flushMicros());
+        addStartup(to, sources.start());
+        PauseMonitor pauses = sources.pauses();
         if (pauses != null) {
             to.add(
                     new Metric.Distribution(
@@ -384,7 +409,7 @@ public final class Metrics implements AutoCloseable {
         to.counter("log_bytes", "Bytes written to the log", log.bytes());
     }
 
-    private static void addStartup(MetricList to, StatusSource.StartupStats start) {
+    private static void addStartup(MetricList to, StartupStats start) {
         to.flag(
                 "data_put_aside",
                 "1 if corrupt data was moved aside at startup, to be copied from other members",

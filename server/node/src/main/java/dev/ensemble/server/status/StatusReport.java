@@ -42,7 +42,7 @@ public final class StatusReport {
                     false,
                     config.warnings());
         }
-        StatusSource.Parts parts = statusSource.parts();
+        StorageStatus storage = statusSource.storage(); SecurityStatus security = statusSource.security();
         ReloadStatus file = statusSource.reloadStatus();
         MemberIdentity identity = status.progress().identity();
         QuorumConfig committed = status.configuration();
@@ -69,7 +69,7 @@ public final class StatusReport {
                 statusSource.measuredLinks().entrySet().stream()
                         .map(link -> roundTrip(link.getKey(), link.getValue()))
                         .toList(),
-                zxids(status, parts.checkpointer().storedZxid()),
+                zxids(status, storage.checkpointer().storedZxid()),
                 tree(status.usage().treeUsage()),
                 new StatusJson.Identity(
                         lower(identity.state()), hex(identity.incarnation()), identity.starts()),
@@ -86,12 +86,12 @@ public final class StatusReport {
                                 .toList()
                         : null,
                 reasons == null ? null : new StatusJson.SafeToStop(reasons.isEmpty(), reasons),
-                new StatusJson.Certificates(tls(parts.memberTls()), tls(parts.clientTls())),
-                parts.superUser().get(),
-                ScrubReport.json(parts.scrubber().status()),
+                new StatusJson.Certificates(tls(security.memberTls()), tls(security.clientTls())),
+                security.superUser().get(),
+                ScrubReport.json(storage.scrubber().status()),
                 statusSource.rebalance(),
                 statusSource.warnings(status),
-                figures(status, parts.clients().stats(), statusSource.writesPerSecond()));
+                figures(status, statusSource.clients().stats(), statusSource.writesPerSecond()));
     }
 
     /// Returns null until the member has started and the ensemble has formed.

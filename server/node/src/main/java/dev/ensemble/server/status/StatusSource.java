@@ -1,5 +1,7 @@
 package dev.ensemble.server.status;
 
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
 import dev.ensemble.server.admin.api.RebalanceReport;
 import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.admin.api.StatusJson.SuperUser;
@@ -41,40 +43,11 @@ import java.util.stream.Collectors;
 ///
 /// [#started] sets the parts once, at the end of startup; until then the member counts as starting.
 public final class StatusSource {
-    /// The running parts that status readers may query.
-    public record Parts(
-            MemoryBudget memory,
-            Store store,
-            @Nullable Links links,
-            ClientServer clients,
-            Checkpointer checkpointer,
-            PeerLoop loop,
-            Watchdog watchdog,
-            Scrubber scrubber,
-            AuthSchemes schemes,
-            StartupStats start,
-            @Nullable PauseMonitor pauses,
-            @Nullable Tls memberTls,
-            @Nullable Tls clientTls,
-            Supplier<@Nullable SuperUser> superUser,
-            List<String> warnings) {}
-
-    /// Statistics of the last startup.
+    /// Questions to the threads of a member.
     ///
-    /// @param loadMicros time to load the data
-    /// @param transactions number of transactions that were read from the log
-    /// @param wasDamaged whether some data was unusable, and must be copied from other members
-    public record StartupStats(
-            SummarySnapshot loadMicros, SummarySnapshot transactions, boolean wasDamaged) {
-        public static StartupStats of(long nanos, RecoveredData recovered) {
-            var micros = new Summary();
-            micros.add(nanos / 1000);
-            var read = new Summary();
-            read.add(recovered.log().size());
-            return new StartupStats(
-                    micros.snapshot(), read.snapshot(), recovered.hasMovedDataAside());
-        }
-    }
+    /// @param stuckAt returns which thread is stuck at a monotonic time; null if none is
+    /// @param sessionDeadlines asks the peer thread for its sessions, by monotonic deadline
+    public record MemberThreads(LongFunction<@Nullable String> stuckAt, Supplier<CompletionStage<@Nullable SortedMap<Long, List<Long>>>> sessionDeadlines) {}
 
     private static final long STALE_NANOS = IdleLimit.MAX_NANOS + 1_000_000_000L;
     private static final long STUCK_NANOS = 10_000_000_000L;
@@ -92,7 +65,17 @@ public final class StatusSource {
     private final Object commitCountLock = new Object();
     private final ArrayList<CommitCount> commitCounts = new ArrayList<>();
 
-    private volatile @Nullable Parts parts;
+    // Written once, before `isStarted`, which publishes them.
+    private @Nullable ClientServer clients;
+    private @Nullable Links links;
+    private @Nullable StorageStatus storage;
+    private @Nullable SecurityStatus security;
+    private Metrics.@Nullable Sources metricSources;
+    private @Nullable MemberThreads threads;
+    private List<String> startWarnings = List.of();
+    private volatile boolean isStarted;
+
+
     private volatile @Nullable MemberStatus latest;
     private volatile boolean draining;
     private volatile @Nullable String formerZooKeeperWarning;
@@ -108,9 +91,10 @@ public final class StatusSource {
         this.startNanos = clock.getAsLong();
     }
 
-    public void started(Parts running) {
-        parts = running;
-    }
+    /// @param links null for a standalone server
+    public void started(ClientServer clients, @Nullable Links links, StorageStatus storage, SecurityStatus security, Metrics.Sources metricSources, MemberThreads threads, List<String> startWarnings) {
+this.clients = clients; this.links = links; this.storage = storage; this.security = security; this.metricSources = metricSources; this.threads = threads; this.startWarnings = startWarnings; isStarted = true;
+}
 
     /// Called by the peer thread with each new status.
     public void update(MemberStatus status) {
@@ -179,19 +163,16 @@ public final class StatusSource {
 
     /// Returns the newest status; null until the member has started.
     public @Nullable MemberStatus latest() {
-        return parts == null ? null : latest;
+        return isStarted ? latest : null;
     }
 
-    Parts parts() {
-        Parts running = parts;
-        if (running == null) {
-            throw new IllegalStateException("the member has not started");
-        }
-        return running;
-    }
+    private <T> T whenStarted(Supplier<@Nullable T> field) {
+T value = isStarted ? field.get() : null;
+if (value == null) { throw new IllegalStateException("the member has not started"); }
+return value; }
 
     public ClientServer clients() {
-        return parts().clients();
+        return whenStarted(() -> clients);
     }
 
     /// Returns the tree that clients see, which may be newer than that of the status.
@@ -200,32 +181,18 @@ public final class StatusSource {
     }
 
     public AuthSchemes schemes() {
-        return parts().schemes();
-    }
+        return security().schemes(); }
 
-    public MemoryBudget memory() {
-        return parts().memory();
-    }
+public StorageStatus storage() { return whenStarted(() -> storage); }
 
-    public Store store() {
-        return parts().store();
-    }
+SecurityStatus security() { return whenStarted(() -> security); }
 
-    public Checkpointer checkpointer() {
-        return parts().checkpointer();
-    }
+public Metrics.Sources metricSources() { return whenStarted(() -> metricSources); }
 
-    public Scrubber scrubber() {
-        return parts().scrubber();
-    }
-
-    public Watchdog.DiskSpace diskSpace() {
-        return parts().watchdog().space();
-    }
+MemberThreads threads() { return whenStarted(() -> threads); }
 
     /// Returns the linked members whose round trip has been measured, by myid.
     SortedMap<Integer, Liveness.OfMember> measuredLinks() {
-        Links links = parts().links();
         var measured = new TreeMap<>((links == null ? Liveness.NONE : links.liveness()).members());
         measured.values().removeIf(link -> link.roundTripNanos() == 0);
         return measured;
@@ -242,12 +209,11 @@ public final class StatusSource {
     /// Returns which thread is stuck; null if none is, or they have not started yet.
     public @Nullable String stuckThread() {
         MemberStatus status = latest;
-        Parts running = parts;
         long nanos = nanoClock.getAsLong();
         if (status != null && nanos - status.takenNanos() >= STUCK_NANOS) {
             return "the peer thread is stuck";
         }
-        return running == null ? null : running.watchdog().stuckThread(nanos);
+        return isStarted ? threads().stuckAt().apply(nanos) : null;
     }
 
     /// Returns how long the member has been out of sync with a leader; 0 if it is in sync.
@@ -283,7 +249,7 @@ public final class StatusSource {
         if (!status.progress().everInSync()) {
             return "not in sync yet" + withReason(status);
         }
-        if (parts().clients().isStalled()) {
+        if (clients().isStalled()) {
             return "requests of clients are waiting for memory";
         }
         if (outOfSyncNanos(status) >= READY_NANOS) {
@@ -312,7 +278,6 @@ public final class StatusSource {
         if (status.health().electionObstacle() != null) {
             return status.health().electionObstacle();
         }
-        Links links = parts().links();
         if (links == null || status.leader() != 0 || status.serving()) {
             return null;
         }
@@ -364,9 +329,8 @@ public final class StatusSource {
 
     /// Returns everything that an administrator should know or repair.
     public List<String> warnings(MemberStatus status) {
-        Parts running = parts();
         var warnings = new ArrayList<>(status.health().cutTexts());
-        warnings.addAll(running.warnings());
+        warnings.addAll(startWarnings);
         String reason = reasonWithoutLeader(status);
         if (reason != null) {
             warnings.add("not serving: " + reason);
@@ -379,18 +343,18 @@ public final class StatusSource {
         }
         addConfigWarnings(warnings);
         Optional.ofNullable(formerZooKeeperWarning).ifPresent(warnings::add);
-        if (running.links() != null) {
+        if (links != null) {
             if (!config.tls().sslQuorum()) {
                 warnings.add("links between members are plaintext");
             } else if (config.tls().portUnification()) {
                 warnings.add("links between members are TLS, but plaintext is still accepted");
             }
-            warnings.addAll(running.links().listenWarnings());
-            running.links()
+            warnings.addAll(links.listenWarnings());
+            links
                     .warnings()
                     .forEach((id, text) -> warnings.add("link with member " + id + ": " + text));
         }
-        SuperUser superUser = running.superUser().get();
+        SuperUser superUser = security().superUser().get();
         if (superUser != null && superUser.problem() != null) {
             warnings.add("superuser: " + superUser.problem());
         }
@@ -401,7 +365,7 @@ public final class StatusSource {
                     "the server.N lines have changed: to form a new ensemble with them, restart"
                             + " this member");
         }
-        addSpaceWarnings(status, running.watchdog().space(), warnings);
+        addSpaceWarnings(status, storage().space().get(), warnings);
         String treeWarning = status.usage().treeUsage().warning();
         if (treeWarning != null) {
             warnings.add(treeWarning);
@@ -410,13 +374,13 @@ public final class StatusSource {
         if (quotaWarning != null) {
             warnings.add(quotaWarning);
         }
-        Optional.ofNullable(running.clients().memoryWarning()).ifPresent(warnings::add);
-        String postponed = running.checkpointer().postponedReason();
+        Optional.ofNullable(clients().memoryWarning()).ifPresent(warnings::add);
+        String postponed = storage().checkpointer().postponedReason();
         if (postponed != null) {
             warnings.add(
                     "the checkpoint cannot be written, and the log keeps growing: " + postponed);
         }
-        warnings.addAll(ScrubReport.warnings(running.scrubber().status()));
+        warnings.addAll(ScrubReport.warnings(storage().scrubber().status()));
         warnings.addAll(status.health().warnings());
         return warnings;
     }

@@ -298,7 +298,7 @@ final class ServerNodeTest {
                     60,
                     () -> String.valueOf(running.reasonNotReady()));
             MemberStatus ready = Objects.requireNonNull(running.latest());
-            source.started(RunningParts.of(running));
+            RunningParts.copy(running, source);
             source.update(ready);
             clock.set(ready.takenNanos());
             assertEquals(5000, shutdown.servingMillis(), "ready until now");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.loop.MemberStatus;
@@ -148,7 +149,9 @@ final class StartConflictsTest {
             assertEquals(0, node.ports().admin());
             assertEquals(0, node.ports().metrics());
             assertTrue(node.ports().client() > 0);
-            String warnings = "" + RunningParts.of(node.statusSource()).warnings();
+            StatusSource source = node.statusSource();
+Await.until("the first status", () -> source.latest() != null, 60, () -> "");
+String warnings = "" + source.warnings(Objects.requireNonNull(source.latest()));
             assertTrue(warnings.contains("admin.serverPort=8080 cannot be opened"), warnings);
             assertTrue(warnings.contains("metricsProvider.httpPort=7000 cannot"), warnings);
         }

@@ -1,5 +1,6 @@
 package dev.ensemble.server.client;
 
+import dev.ensemble.server.session.Watches;
 import dev.ensemble.server.client.activity.ClientId;
 import dev.ensemble.server.client.activity.ConnectionActivity;
 import dev.ensemble.server.client.activity.ConnectionDetails;
@@ -45,6 +46,16 @@ import javax.net.ssl.SSLSession;
 /// fair share. [ReadGate] decides whether the connection is read. All memory that the connection
 /// holds is charged to its [MemoryAccount]. Owned by the connection's I/O thread, see [ClientLoop].
 final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Owner {
+    /// What a connection asks of its I/O thread.
+    interface IoThread {
+        /// Handles all outputs of the member that have been delivered.
+        void catchUp();
+
+        void connectionOpened(ClientConnection connection);
+
+        void connectionClosed(ClientConnection connection);
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
     private static final int MOVED_GRACE_MILLIS = 1000;
@@ -78,7 +89,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private final Channel channel;
     private final InetSocketAddress remote;
     private final ClientServer server;
-    private final ClientLoop loop;
+    private final IoThread ioThread; private final Watches<ClientConnection> watches; private final SessionReporter reports;
     private final Turn turn;
 
     /// Null on a plaintext-only port.
@@ -109,7 +120,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         this.channel = channel;
         this.remote = remote;
         this.server = server;
-        this.loop = loop;
+        this.ioThread = loop; this.watches = loop.watches; this.reports = loop.reports;
         this.turn = loop.turn;
         this.account = account;
         this.drain = loop.drain;
@@ -117,7 +128,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         this.output = new OutputBuffer(channel, account, () -> turn.markDirty(this));
         this.replies = new ReplyWriter(this, turn, output);
         this.requests = new RequestQueue(this, turn, loop.budget, loop.barrier, loop.reads);
-        this.session = new ClientSession(this, turn, loop.barrier, loop.reports, server.throttle);
+        this.session = new ClientSession(this, turn, loop.barrier, reports, server.throttle);
         this.identities = new ClientIdentities(server.schemes, remote, account::chargeUntilClosed);
         this.dispatcher = new RequestDispatcher(this, turn, loop.budget, loop.reads);
         this.timeouts = new ConnectionTimeouts(this, turn, output);
@@ -156,12 +167,12 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     }
 
     int watchedPaths() {
-        return loop.watches.pathCount(this);
+        return watches.pathCount(this);
     }
 
     /// Brings the thread's tree and clock up to date before work for this connection.
     void catchUp() {
-        loop.catchUp();
+        ioThread.catchUp();
         turn.readClock();
     }
 
@@ -177,7 +188,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     // Channel events.
 
     void opened() {
-        loop.connectionOpened(this);
+        ioThread.connectionOpened(this);
     }
 
     void received(ByteBuf in) {
@@ -204,7 +215,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         output.discard();
         requests.clear();
         admission.close();
-        loop.connectionClosed(this);
+        ioThread.connectionClosed(this);
     }
 
     /// Charges the memory that the TLS handler holds after a read.
@@ -472,7 +483,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             if (session.mayFlush()) {
                 output.flush();
             } else {
-                loop.reports.awaitConfirmation(this);
+                reports.awaitConfirmation(this);
             }
             gate.update();
             if (requests.waitsForClient() && gate.canAnswerReads()) {

@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 /// occasions: outputs of the member, the end of each [Turn], and the timer.
 ///
 /// Only the constructor and the delivery to [#outputs] run on other threads.
-final class ClientLoop {
+final class ClientLoop implements ClientConnection.IoThread {
     final Turn turn;
     final LoopConnections connections;
     final LoopMemory memory;
@@ -74,8 +74,8 @@ final class ClientLoop {
         outputs = new OutputQueue(thread, this::catchUp, dispatcher::isUrgent, audit != null);
     }
 
-    /// Handles all outputs of the member that have been delivered.
-    void catchUp() {
+    @Override
+    public void catchUp() {
         for (var batch = outputs.poll(); batch != null; batch = outputs.poll()) {
             List<Output> next = batch;
             connections.runOrCloseAll(() -> dispatcher.handle(next));
@@ -92,7 +92,8 @@ final class ClientLoop {
                 turn.thread());
     }
 
-    void connectionOpened(ClientConnection connection) {
+    @Override
+    public void connectionOpened(ClientConnection connection) {
         outputs.setHasConnections(true);
         catchUp();
         connections.add(connection);
@@ -101,7 +102,8 @@ final class ClientLoop {
         turn.markDirty(connection);
     }
 
-    void connectionClosed(ClientConnection connection) {
+    @Override
+    public void connectionClosed(ClientConnection connection) {
         if (!connections.remove(connection)) {
             return;
         }

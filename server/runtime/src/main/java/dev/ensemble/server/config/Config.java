@@ -446,7 +446,7 @@ public String hash() { return reloadable.hash(); }
 
     /// Returns this member as the file declares it.
     public QuorumConfig.Server self() {
-        QuorumConfig.Server self = membership.declared().members().get(myid);
+        QuorumConfig.Server self = membership().declared().members().get(myid);
         if (self == null) {
             throw new IllegalStateException("member " + myid + " is not declared");
         }

@@ -466,12 +466,12 @@ final class ConfigTest {
                                 metricsProvider.httpHost=127.0.0.1
                                 metricsProvider.exportJvmInfo=false
                                 """)
-                        .metrics();
+                        .monitoring().metrics();
         assertEquals(new Config.Metrics(new Endpoint("127.0.0.1", 7000), false, false), prometheus);
         assertNull(
                 alone(
                                 "metricsProvider.className=org.apache.zookeeper.metrics.impl.DefaultMetricsProvider")
-                        .metrics());
+                        .monitoring().metrics());
     }
 
     @Test
@@ -578,8 +578,8 @@ final class ConfigTest {
                         .auth();
         assertEquals(
                 new Config.SuperUser(Path.of("/s/digest"), Path.of("/s/password")),
-                both.superUser());
-        assertEquals("/s/digest or /s/password", "" + both.superUser());
+                both.digest().superUser());
+        assertEquals("/s/digest or /s/password", "" + both.digest().superUser());
     }
 
     @Test
