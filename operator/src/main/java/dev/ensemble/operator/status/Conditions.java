@@ -133,7 +133,8 @@ final class Conditions {
                             facts, inputs.obstacles().rotationWait(), Instant.parse(now));
             case SuperUserReady -> superUser();
             case MemoryHealthy -> MemoryCondition.of(facts);
-            case ClientsBalanced -> BalanceCondition.of(facts, inputs.rebalance(), inputs.subject().name());
+            case ClientsBalanced ->
+                    BalanceCondition.of(facts, inputs.rebalance(), inputs.subject().name());
             case BackupCurrent ->
                     inputs.backupSchedules().schedules().isEmpty()
                             ? null
@@ -180,7 +181,8 @@ final class Conditions {
         // While the operator is paused or the spec is invalid, the members are not compared with
         // the spec. Ready then only reports whether the running members are healthy; SpecValid and
         // Paused report the rest.
-        boolean compared = !inputs.subject().paused() && inputs.obstacles().specProblems().isEmpty();
+        boolean compared =
+                !inputs.subject().paused() && inputs.obstacles().specProblems().isEmpty();
         ConditionState upToDate = upToDate();
         if (compared && !upToDate.isTrue()) {
             return ConditionState.falseBecause(ConditionReason.NotUpToDate, upToDate.message());
@@ -371,7 +373,9 @@ final class Conditions {
                         .filter(each -> each.getType().equals(Type.UpToDate.name()))
                         .filter(each -> each.getStatus().equals(ConditionState.TRUE))
                         .anyMatch(each ->
-                                Objects.equals(each.getObservedGeneration(), inputs.subject().generation()));
+                                Objects.equals(
+                                        each.getObservedGeneration(),
+                                        inputs.subject().generation()));
     }
 
     private boolean reloadIsLate() {

@@ -329,7 +329,9 @@ public final class StatusReport {
     }
 
     private EnsembleStatus.@Nullable Operation operation(Facts facts, Step step) {
-        if (inputs.subject().paused() || step instanceof Step.Nothing || step instanceof Step.Retention) {
+        if (inputs.subject().paused()
+                || step instanceof Step.Nothing
+                || step instanceof Step.Retention) {
             return null;
         }
         String type = operationType(facts, step).name();

@@ -51,7 +51,15 @@ final class StatusReportTest {
             @Nullable Diagnosis trouble,
             @Nullable String superUser,
             BackupSchedules backups) {
-        return new StatusReport.Inputs(new StatusReport.Subject("e", "ns", 7, paused), new StatusReport.Obstacles(invalid, trouble, null, null), new StatusReport.Origin("id", T0, null), new StatusReport.Addresses("e-client.ns.svc:2181", 2181, null), superUser, backups, RebalanceFacts.DISABLED, null);
+        return new StatusReport.Inputs(
+                new StatusReport.Subject("e", "ns", 7, paused),
+                new StatusReport.Obstacles(invalid, trouble, null, null),
+                new StatusReport.Origin("id", T0, null),
+                new StatusReport.Addresses("e-client.ns.svc:2181", 2181, null),
+                superUser,
+                backups,
+                RebalanceFacts.DISABLED,
+                null);
     }
 
     private static EnsembleStatus report(

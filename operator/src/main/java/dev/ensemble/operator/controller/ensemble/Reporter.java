@@ -91,14 +91,27 @@ record Reporter(
                     new DataSource(
                             seen.resource(), ensembleId, bootstrapped, context.data().recovery());
         }
-        return new StatusReport.Inputs(new StatusReport.Subject(context.name(), context.namespace(), Objects.requireNonNullElse(seen.resource().getMetadata().getGeneration(), 0L), context.spec().paused()), new StatusReport.Obstacles(
+        return new StatusReport.Inputs(
+                new StatusReport.Subject(
+                        context.name(),
+                        context.namespace(),
+                        Objects.requireNonNullElse(
+                                seen.resource().getMetadata().getGeneration(), 0L),
+                        context.spec().paused()),
+                new StatusReport.Obstacles(
                         seen.target().specProblems(),
                         outcome.problem(),
                         growthRejection(),
-                        seen.situation().certificates().ca().rotationWaitsFor()), new StatusReport.Origin(ensembleId, bootstrapped, dataSource), new StatusReport.Addresses(
+                        seen.situation().certificates().ca().rotationWaitsFor()),
+                new StatusReport.Origin(ensembleId, bootstrapped, dataSource),
+                new StatusReport.Addresses(
                         ClientService.endpoint(context),
                         ClientService.port(context),
-                        externalEndpoint()), context.spec().superUserSecret(), backupSchedules(), seen.situation().rebalance(), metrics());
+                        externalEndpoint()),
+                context.spec().superUserSecret(),
+                backupSchedules(),
+                seen.situation().rebalance(),
+                metrics());
     }
 
     /// The status must not record the identity of PVCs that the Ensemble has rejected or not used

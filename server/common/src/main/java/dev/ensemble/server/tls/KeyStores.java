@@ -70,7 +70,8 @@ final class KeyStores {
                 from.key() + "location", from.location(), "there is no private key in it");
     }
 
-    static TrustManager trust(TlsSettings.Store from, TlsSettings.Revocation revocation) throws TlsFailure {
+    static TrustManager trust(TlsSettings.Store from, TlsSettings.Revocation revocation)
+            throws TlsFailure {
         char[] password = password(from);
         List<CRL> revoked = new ArrayList<>();
         KeyStore store =

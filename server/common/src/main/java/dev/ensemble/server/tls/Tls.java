@@ -319,12 +319,17 @@ public final class Tls {
         }
     }
 
-    static void checkNames(String prefix, TlsSettings.Algorithms wanted)
-            throws TlsFailure {
+    static void checkNames(String prefix, TlsSettings.Algorithms wanted) throws TlsFailure {
         try {
             var supported = SSLContext.getDefault().getSupportedSSLParameters();
-            check(prefix + "enabledProtocols", wanted.protocols(), List.of(supported.getProtocols()));
-            check(prefix + "ciphersuites", wanted.ciphers(), Arrays.asList(supported.getCipherSuites()));
+            check(
+                    prefix + "enabledProtocols",
+                    wanted.protocols(),
+                    List.of(supported.getProtocols()));
+            check(
+                    prefix + "ciphersuites",
+                    wanted.ciphers(),
+                    Arrays.asList(supported.getCipherSuites()));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has TLS", e);
         }

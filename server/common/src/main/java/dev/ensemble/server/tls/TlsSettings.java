@@ -66,6 +66,16 @@ public record TlsSettings(
     public record Handshakes(int detectionMillis, int limit) {}
 
     public TlsSettings withClientAuth(ClientAuth other) {
-        return new TlsSettings(prefix, keyStore, trustStore, algorithms, other, revocation, verifyServer, verifyClient, handshakes, reload);
+        return new TlsSettings(
+                prefix,
+                keyStore,
+                trustStore,
+                algorithms,
+                other,
+                revocation,
+                verifyServer,
+                verifyClient,
+                handshakes,
+                reload);
     }
 }

@@ -41,7 +41,17 @@ final class KeyStoresTest {
     }
 
     private TlsSettings settings(TlsSettings.Store keys, TlsSettings.@Nullable Store trusted) {
-        return new TlsSettings("ssl.", keys, trusted, new TlsSettings.Algorithms(List.of("TLSv1.3"), List.of()), trusted == null ? ClientAuth.NONE : ClientAuth.NEED, TlsSettings.Revocation.NONE, true, false, new TlsSettings.Handshakes(5000, 0), false);
+        return new TlsSettings(
+                "ssl.",
+                keys,
+                trusted,
+                new TlsSettings.Algorithms(List.of("TLSv1.3"), List.of()),
+                trusted == null ? ClientAuth.NONE : ClientAuth.NEED,
+                TlsSettings.Revocation.NONE,
+                true,
+                false,
+                new TlsSettings.Handshakes(5000, 0),
+                false);
     }
 
     private TlsSettings.Store store(
@@ -193,7 +203,17 @@ final class KeyStoresTest {
 
     private static TlsSettings with(
             TlsSettings from, List<String> protocols, List<String> ciphers) {
-        return new TlsSettings(from.prefix(), from.keyStore(), from.trustStore(), new TlsSettings.Algorithms(protocols, ciphers), from.clientAuth(), from.revocation(), from.verifyServer(), from.verifyClient(), from.handshakes(), from.reload());
+        return new TlsSettings(
+                from.prefix(),
+                from.keyStore(),
+                from.trustStore(),
+                new TlsSettings.Algorithms(protocols, ciphers),
+                from.clientAuth(),
+                from.revocation(),
+                from.verifyServer(),
+                from.verifyClient(),
+                from.handshakes(),
+                from.reload());
     }
 
     @ParameterizedTest

@@ -189,7 +189,8 @@ final class Looking implements Role {
     }
 
     private void scheduleResend() {
-        resendDueNanos = state.nowNanos + RESEND_HEARTBEATS * state.config.timing().heartbeatNanos();
+        resendDueNanos =
+                state.nowNanos + RESEND_HEARTBEATS * state.config.timing().heartbeatNanos();
     }
 
     @Override
@@ -444,7 +445,9 @@ final class Looking implements Role {
         }
         if (decisionDueNanos == Long.MAX_VALUE) {
             decisionDueNanos =
-                    state.nowNanos + state.config.timing().electionWaitNanos() + state.roundTripNanos;
+                    state.nowNanos
+                            + state.config.timing().electionWaitNanos()
+                            + state.roundTripNanos;
         }
         return this;
     }

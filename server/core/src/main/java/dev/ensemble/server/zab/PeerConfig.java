@@ -24,24 +24,29 @@ public record PeerConfig(
     /// Intervals and timeouts.
     ///
     /// @param heartbeatNanos interval of the leader's heartbeats
-    /// @param timeoutNanos silence after which a leader or learner counts as failed, on hosts without
-    ///   delays (see [FailureDetector])
+    /// @param timeoutNanos silence after which a leader or learner counts as failed, on hosts
+    ///   without delays (see [FailureDetector])
     /// @param joinNanos time limit for discovery and synchronization (`initLimit`)
-    /// @param electionWaitNanos how long a member waits for better votes after a quorum agrees, while
-    ///   other reachable voters have not voted
+    /// @param electionWaitNanos how long a member waits for better votes after a quorum agrees,
+    ///   while other reachable voters have not voted
     /// @param startCountNanos shortest interval at which a member raises its start counter (see
     ///   [MemberIdentity#starts()])
-    public record Timing(long heartbeatNanos, long timeoutNanos, long joinNanos, long electionWaitNanos, long startCountNanos) {
-    public Timing {
-        if (heartbeatNanos <= 0 || timeoutNanos < 2 * heartbeatNanos) {
-            throw new IllegalArgumentException(
-                    "timeout of "
-                            + timeoutNanos
-                            + " ns is not at least two heartbeats of "
-                            + heartbeatNanos);
+    public record Timing(
+            long heartbeatNanos,
+            long timeoutNanos,
+            long joinNanos,
+            long electionWaitNanos,
+            long startCountNanos) {
+        public Timing {
+            if (heartbeatNanos <= 0 || timeoutNanos < 2 * heartbeatNanos) {
+                throw new IllegalArgumentException(
+                        "timeout of "
+                                + timeoutNanos
+                                + " ns is not at least two heartbeats of "
+                                + heartbeatNanos);
+            }
         }
     }
-}
 
     /// When members with empty disks may form an ensemble (safety rule 7).
     public enum Bootstrap {
@@ -84,13 +89,6 @@ public record PeerConfig(
             String bootstrapRecord,
             Timing timing,
             int protocol) {
-        this(
-                myid,
-                declared,
-                bootstrap,
-                bootstrapRecord,
-                timing,
-                protocol,
-                FrameLimits.DEFAULT);
+        this(myid, declared, bootstrap, bootstrapRecord, timing, protocol, FrameLimits.DEFAULT);
     }
 }

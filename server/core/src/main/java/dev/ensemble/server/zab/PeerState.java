@@ -191,7 +191,8 @@ final class PeerState {
                                         && member.shortestRoundTripNanos()
                                                 >= EarlyCommit.MIN_ROUND_TRIP_NANOS);
         silenceLimitNanos =
-                Math.max(config.timing().timeoutNanos(), liveness.silenceLimitNanos(roundTripNanos));
+                Math.max(
+                        config.timing().timeoutNanos(), liveness.silenceLimitNanos(roundTripNanos));
         progress.tick(nowNanos, liveness.stallLimitNanos(), silenceLimitNanos);
         progress.disk().update(progress.clockNanos(), lastDiskOpId, persistedDiskOpId);
         reachability.tick(liveness);

@@ -68,7 +68,18 @@ final class FullLeaderTest {
                 new MemberIdentity(
                         MemberIdentity.State.MEMBER, "e", 1, 1, 1, Map.of(1, 1L, 2, 2L, 3, 3L));
         return new Member(
-                new PeerConfig(1, QuorumConfig.declared("e", voters), PeerConfig.Bootstrap.UNANIMOUS, "record", new PeerConfig.Timing(100 * MILLI, 1_000_000 * MILLI, 1_000_000 * MILLI, 10 * MILLI, Long.MAX_VALUE), Hello.PROTOCOL),
+                new PeerConfig(
+                        1,
+                        QuorumConfig.declared("e", voters),
+                        PeerConfig.Bootstrap.UNANIMOUS,
+                        "record",
+                        new PeerConfig.Timing(
+                                100 * MILLI,
+                                1_000_000 * MILLI,
+                                1_000_000 * MILLI,
+                                10 * MILLI,
+                                Long.MAX_VALUE),
+                        Hello.PROTOCOL),
                 new RecoveredPeer(identity, 1, 1, 0, Tree.initial().ensemble(), List.of(), 0),
                 Tree.initial(),
                 new RecentLog(0, 100, 1 << 20),

@@ -46,7 +46,18 @@ final class SingleMember {
         var blank = new MemberIdentity(MemberIdentity.State.BLANK, "", 1, 7, 1, Map.of());
         member =
                 new Member(
-                        new PeerConfig(1, QuorumConfig.declared("", List.of(self)), PeerConfig.Bootstrap.UNANIMOUS, "record", new PeerConfig.Timing(100 * MILLI, 400 * MILLI, 8000 * MILLI, 10 * MILLI, Long.MAX_VALUE), QuorumConfig.HIGHEST_FEATURE_LEVEL),
+                        new PeerConfig(
+                                1,
+                                QuorumConfig.declared("", List.of(self)),
+                                PeerConfig.Bootstrap.UNANIMOUS,
+                                "record",
+                                new PeerConfig.Timing(
+                                        100 * MILLI,
+                                        400 * MILLI,
+                                        8000 * MILLI,
+                                        10 * MILLI,
+                                        Long.MAX_VALUE),
+                                QuorumConfig.HIGHEST_FEATURE_LEVEL),
                         new RecoveredPeer(blank, 0, 0, 0, Tree.initial().ensemble(), List.of(), 0),
                         tree,
                         new RecentLog(0, 100, 1 << 20),

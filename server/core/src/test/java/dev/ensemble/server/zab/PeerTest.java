@@ -44,7 +44,18 @@ class PeerTest {
             var members = IntStream.rangeClosed(1, voters).mapToObj(PeerTest::voter).toList();
             var declared = QuorumConfig.declared("e", members).with(groups);
             var config =
-                    new PeerConfig(myid, declared, PeerConfig.Bootstrap.UNANIMOUS, "record", new PeerConfig.Timing(100 * MILLI, 400 * MILLI, 20_000 * MILLI, 10 * MILLI, 1000 * MILLI), Hello.PROTOCOL);
+                    new PeerConfig(
+                            myid,
+                            declared,
+                            PeerConfig.Bootstrap.UNANIMOUS,
+                            "record",
+                            new PeerConfig.Timing(
+                                    100 * MILLI,
+                                    400 * MILLI,
+                                    20_000 * MILLI,
+                                    10 * MILLI,
+                                    1000 * MILLI),
+                            Hello.PROTOCOL);
             peer = new Peer(config, disk, new RecentLog(disk.checkpointZxid(), 1000, 1 << 20), 0);
         }
 

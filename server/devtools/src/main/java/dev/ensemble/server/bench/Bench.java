@@ -1,7 +1,7 @@
 package dev.ensemble.server.bench;
 
-import dev.ensemble.server.bench.load.LoadMix;
 import dev.ensemble.server.bench.load.LoadGenerator;
+import dev.ensemble.server.bench.load.LoadMix;
 import dev.ensemble.server.bench.load.LoadPlan;
 import dev.ensemble.server.bench.load.LoadResult;
 import dev.ensemble.server.shell.Shell;
@@ -173,7 +173,15 @@ public final class Bench implements Callable<Integer> {
         check(spec, "--warm-up", warmUp, 0, 86_400);
         check(spec, "--threads", threads, 1, 1024);
         try {
-            return new LoadPlan(ConnectString.parse(server), new LoadMix("load", connections, outstanding, rate, reads, size), znodes, Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds), threads, pids, seed);
+            return new LoadPlan(
+                    ConnectString.parse(server),
+                    new LoadMix("load", connections, outstanding, rate, reads, size),
+                    znodes,
+                    Duration.ofSeconds(warmUp),
+                    Duration.ofSeconds(seconds),
+                    threads,
+                    pids,
+                    seed);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), "-server: " + e.getMessage(), e);
         }

@@ -108,7 +108,10 @@ final class FaultInjector {
     }
 
     private Fault nextFault() {
-        int sum = simulation.plan.faults().weights().values().stream().mapToInt(Integer::intValue).sum();
+        int sum =
+                simulation.plan.faults().weights().values().stream()
+                        .mapToInt(Integer::intValue)
+                        .sum();
         int at = sum == 0 ? 0 : random.below(sum);
         for (var each : simulation.plan.faults().weights().entrySet()) {
             at -= each.getValue();

@@ -379,9 +379,21 @@ public final class Simulation {
             MemoryLimits memory,
             long nowNanos) {
         return new Member(
-                new PeerConfig(myid, declared, recoveredFromQuorumLoss
+                new PeerConfig(
+                        myid,
+                        declared,
+                        recoveredFromQuorumLoss
                                 ? PeerConfig.Bootstrap.BOOTSTRAPPED
-                                : PeerConfig.Bootstrap.UNANIMOUS, BOOTSTRAP_RECORD, new PeerConfig.Timing(SimulatedProcess.HEARTBEATS.intervalNanos(), SimulatedProcess.HEARTBEATS.floorNanos(), 8000 * MILLIS, 10 * MILLIS, faults.startCountIntervalNanos()), protocol, mutation == Mutation.FRAMES_TOO_LARGE
+                                : PeerConfig.Bootstrap.UNANIMOUS,
+                        BOOTSTRAP_RECORD,
+                        new PeerConfig.Timing(
+                                SimulatedProcess.HEARTBEATS.intervalNanos(),
+                                SimulatedProcess.HEARTBEATS.floorNanos(),
+                                8000 * MILLIS,
+                                10 * MILLIS,
+                                faults.startCountIntervalNanos()),
+                        protocol,
+                        mutation == Mutation.FRAMES_TOO_LARGE
                                 ? FrameLimits.DEFAULT
                                 : FrameSizes.LIMITS),
                 recovered,

@@ -28,15 +28,23 @@ record SimulationPlan(
         long latencyNanos,
         long diskNanos,
         long reconnectNanos,
-        long thinkNanos, long flushNanos, int keepEntries, Faults faults) {
-/// @param intervalNanos mean time between faults
-/// @param weights relative frequency of each fault
-/// @param criticalPointCrashProbability probability of a crash at a critical point: when a message
-///   of discovery or synchronization is sent, or right after a batch is on disk
-/// @param duringBootstrap whether faults begin before the ensemble has formed
-/// @param misleadingVoteProbability probability that a vote arrives with altered content; safety
-///   must not depend on the outcome of an election
-record Faults(long intervalNanos, Map<Fault, Integer> weights, double criticalPointCrashProbability, boolean duringBootstrap, double misleadingVoteProbability) {}
+        long thinkNanos,
+        long flushNanos,
+        int keepEntries,
+        Faults faults) {
+    /// @param intervalNanos mean time between faults
+    /// @param weights relative frequency of each fault
+    /// @param criticalPointCrashProbability probability of a crash at a critical point: when a
+    ///   message of discovery or synchronization is sent, or right after a batch is on disk
+    /// @param duringBootstrap whether faults begin before the ensemble has formed
+    /// @param misleadingVoteProbability probability that a vote arrives with altered content;
+    ///   safety must not depend on the outcome of an election
+    record Faults(
+            long intervalNanos,
+            Map<Fault, Integer> weights,
+            double criticalPointCrashProbability,
+            boolean duringBootstrap,
+            double misleadingVoteProbability) {}
 
     private static final long MILLIS = Schedule.MILLIS;
 
@@ -51,7 +59,13 @@ record Faults(long intervalNanos, Map<Fault, Integer> weights, double criticalPo
                     Fault.NARROW_LINKS);
 
     /// Returns the same parameters, but with these faults only, each as likely as the others.
-    SimulationPlan withOnly(Set<Fault> kinds) { return with(kinds, Math.min(faults.intervalNanos(), 1000 * MILLIS), faults.criticalPointCrashProbability(), faults.misleadingVoteProbability()); }
+    SimulationPlan withOnly(Set<Fault> kinds) {
+        return with(
+                kinds,
+                Math.min(faults.intervalNanos(), 1000 * MILLIS),
+                faults.criticalPointCrashProbability(),
+                faults.misleadingVoteProbability());
+    }
 
     /// Returns the same parameters, but with slow hosts as the only faults.
     SimulationPlan withSlowHostsOnly() {
@@ -72,7 +86,15 @@ record Faults(long intervalNanos, Map<Fault, Integer> weights, double criticalPo
                 latencyNanos,
                 diskNanos,
                 reconnectNanos,
-                thinkNanos, flushNanos, keepEntries, new Faults(otherFaultNanos, even, otherCrashProbability, faults.duringBootstrap(), otherVoteProbability));
+                thinkNanos,
+                flushNanos,
+                keepEntries,
+                new Faults(
+                        otherFaultNanos,
+                        even,
+                        otherCrashProbability,
+                        faults.duringBootstrap(),
+                        otherVoteProbability));
     }
 
     /// @param smallHeaps whether [Fault#SMALL_HEAP] is among the faults. It is left out of most
@@ -92,19 +114,21 @@ record Faults(long intervalNanos, Map<Fault, Integer> weights, double criticalPo
                 EnumSet.complementOf(EnumSet.of(Fault.SMALL_HEAP, Fault.DAMAGED_FILES))) {
             weights.put(fault, random.happens(0.4) ? 0 : 1 + random.below(10));
         }
-// The order of the draws determines what each seed does.
-int clients = 2 + random.below(4);
-long duration = random.between(12, 30) * Schedule.SECONDS;
-long latency = random.pick(List.of(MILLIS / 10, MILLIS, 4 * MILLIS));
-long disk = random.pick(List.of(MILLIS / 5, 2 * MILLIS, 10 * MILLIS));
-long reconnect = random.pick(List.of(5 * MILLIS, 50 * MILLIS, 300 * MILLIS));
-long interval = random.pick(List.of(300 * MILLIS, 1000 * MILLIS, 3000 * MILLIS));
-double crashes = random.happens(0.5) ? 0 : random.pick(List.of(0.001, 0.01, 0.05));
-long think = random.pick(List.of(20 * MILLIS, 60 * MILLIS, 200 * MILLIS));
-long flush = random.pick(List.of(500 * MILLIS, 3000 * MILLIS));
-int keep = random.pick(List.of(3, 20, 1000));
-boolean duringBootstrap = random.happens(0.4);
-double votes = random.happens(0.8) ? 0 : 0.1;
-var faults = new Faults(interval, weights, crashes, duringBootstrap, votes);
-return new SimulationPlan(members, clients, duration, latency, disk, reconnect, think, flush, keep, faults);
-}}
+        // The order of the draws determines what each seed does.
+        int clients = 2 + random.below(4);
+        long duration = random.between(12, 30) * Schedule.SECONDS;
+        long latency = random.pick(List.of(MILLIS / 10, MILLIS, 4 * MILLIS));
+        long disk = random.pick(List.of(MILLIS / 5, 2 * MILLIS, 10 * MILLIS));
+        long reconnect = random.pick(List.of(5 * MILLIS, 50 * MILLIS, 300 * MILLIS));
+        long interval = random.pick(List.of(300 * MILLIS, 1000 * MILLIS, 3000 * MILLIS));
+        double crashes = random.happens(0.5) ? 0 : random.pick(List.of(0.001, 0.01, 0.05));
+        long think = random.pick(List.of(20 * MILLIS, 60 * MILLIS, 200 * MILLIS));
+        long flush = random.pick(List.of(500 * MILLIS, 3000 * MILLIS));
+        int keep = random.pick(List.of(3, 20, 1000));
+        boolean duringBootstrap = random.happens(0.4);
+        double votes = random.happens(0.8) ? 0 : 0.1;
+        var faults = new Faults(interval, weights, crashes, duringBootstrap, votes);
+        return new SimulationPlan(
+                members, clients, duration, latency, disk, reconnect, think, flush, keep, faults);
+    }
+}

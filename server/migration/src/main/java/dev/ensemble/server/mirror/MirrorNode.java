@@ -127,7 +127,8 @@ public final class MirrorNode implements AutoCloseable {
             Config config, List<MirrorSource> sources, MirrorCredentials credentials)
             throws StartFailure {
         if (!config.admin().enabled()
-                || (config.admin().access().tokenFile() == null && config.admin().access().operatorKeys() == null)) {
+                || (config.admin().access().tokenFile() == null
+                        && config.admin().access().operatorKeys() == null)) {
             LOG.warn(
                     "this mirror cannot be cut over: that needs admin.enableServer=true and"
                             + " admin.tokenFile");

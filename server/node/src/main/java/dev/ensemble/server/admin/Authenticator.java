@@ -260,7 +260,8 @@ public final class Authenticator {
     /// Only the configuration decides this. Any client could add itself to the ACL of an open root,
     /// and the CA of the members may also issue the certificates of clients.
     boolean isTrusted(List<Id> identities) {
-        return startedSchemes().isTrusted(config.get().admin().access().trusted(), Acl.ALL, identities);
+        return startedSchemes()
+                .isTrusted(config.get().admin().access().trusted(), Acl.ALL, identities);
     }
 
     /// Returns the name of the authenticated identity. Skips `super`, which may come first and does

@@ -101,7 +101,9 @@ public final class MemberRoutes {
         if (statusSource.latest() == null) {
             throw new QueryFailure(503, "the member is still starting");
         }
-        return statusSource.storage().scrubber()
+        return statusSource
+                .storage()
+                .scrubber()
                 .runNow()
                 .thenApply(status -> Response.json(ScrubReport.json(status)))
                 .exceptionally(_ -> new QueryFailure(503, "the member is stopping").toResponse());

@@ -30,7 +30,8 @@ public record ClientAuthentication(AuthSchemes schemes, @Nullable SuperUserFiles
                 new AuthSchemes(
                         auth.skipAcl(),
                         auth.digest().enabled()
-                                ? DigestScheme.withSuperusers(auth.digest().algorithm(), superDigests)
+                                ? DigestScheme.withSuperusers(
+                                        auth.digest().algorithm(), superDigests)
                                 : null,
                         auth.x509(),
                         sasl(auth),

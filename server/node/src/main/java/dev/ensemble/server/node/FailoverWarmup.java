@@ -159,7 +159,18 @@ final class FailoverWarmup implements Runnable {
 
     private Member member(int id, QuorumConfig declared) {
         return new Member(
-                new PeerConfig(id, declared, PeerConfig.Bootstrap.UNANIMOUS, "rehearsed", new PeerConfig.Timing(TIMEOUT_NANOS / 4, TIMEOUT_NANOS, 20 * TIMEOUT_NANOS, MILLIS, Long.MAX_VALUE), Hello.PROTOCOL),
+                new PeerConfig(
+                        id,
+                        declared,
+                        PeerConfig.Bootstrap.UNANIMOUS,
+                        "rehearsed",
+                        new PeerConfig.Timing(
+                                TIMEOUT_NANOS / 4,
+                                TIMEOUT_NANOS,
+                                20 * TIMEOUT_NANOS,
+                                MILLIS,
+                                Long.MAX_VALUE),
+                        Hello.PROTOCOL),
                 new RecoveredPeer(
                         new MemberIdentity(MemberIdentity.State.BLANK, "", id, id, 1, Map.of()),
                         0,

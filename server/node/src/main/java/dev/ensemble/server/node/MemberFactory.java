@@ -91,7 +91,10 @@ public record MemberFactory(
                         options()
                                 .withMemory(
                                         limits().member()
-                                                .withOvercommit(config.features().znodes().quotaOvercommit())),
+                                                .withOvercommit(
+                                                        config.features()
+                                                                .znodes()
+                                                                .quotaOvercommit())),
                         TimeUnit.MILLISECONDS.toNanos(config.timing().tickMillis()),
                         nowNanos);
         member.trackClientBytes(memory.pool().connections()::usedBytes);
@@ -117,11 +120,25 @@ public record MemberFactory(
                     case BOOTSTRAPPED -> PeerConfig.Bootstrap.BOOTSTRAPPED;
                     case MAJORITY -> PeerConfig.Bootstrap.MAJORITY;
                 };
-        return new PeerConfig(config.myid(), membership.declared(), recovered.mustRejoin() || afterQuorumLoss
+        return new PeerConfig(
+                config.myid(),
+                membership.declared(),
+                recovered.mustRejoin() || afterQuorumLoss
                         ? PeerConfig.Bootstrap.BOOTSTRAPPED
-                        : bootstrap, membership.bootstrapRecord(), new PeerConfig.Timing(TimeUnit.MILLISECONDS.toNanos(config.timing().pingMillis()), TimeUnit.MILLISECONDS.toNanos(config.timing().heartbeatTimeoutMillis()), TimeUnit.MILLISECONDS.toNanos(
-                        (long) config.timing().initLimitTicks() * config.timing().tickMillis()), ELECTION_WAIT_NANOS, COUNT_NANOS), Hello.PROTOCOL, FrameLimits.of(config.clients().port().maxFrameBytes())
-                        .withSendWindows(limits().windowBytes(), limits().allWindowsBytes()), membership.declaration());
+                        : bootstrap,
+                membership.bootstrapRecord(),
+                new PeerConfig.Timing(
+                        TimeUnit.MILLISECONDS.toNanos(config.timing().pingMillis()),
+                        TimeUnit.MILLISECONDS.toNanos(config.timing().heartbeatTimeoutMillis()),
+                        TimeUnit.MILLISECONDS.toNanos(
+                                (long) config.timing().initLimitTicks()
+                                        * config.timing().tickMillis()),
+                        ELECTION_WAIT_NANOS,
+                        COUNT_NANOS),
+                Hello.PROTOCOL,
+                FrameLimits.of(config.clients().port().maxFrameBytes())
+                        .withSendWindows(limits().windowBytes(), limits().allWindowsBytes()),
+                membership.declaration());
     }
 
     /// Returns how the member introduces itself to others.

@@ -1,8 +1,5 @@
 package dev.ensemble.server.node;
 
-import dev.ensemble.server.status.Metrics;
-import dev.ensemble.server.status.SecurityStatus;
-import dev.ensemble.server.status.StorageStatus;
 import dev.ensemble.server.admin.ChangeHandler;
 import dev.ensemble.server.admin.history.HistoryRoutes;
 import dev.ensemble.server.admin.query.MemberQueries;
@@ -25,8 +22,11 @@ import dev.ensemble.server.process.Release;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.rebalance.RebalanceRoutes;
 import dev.ensemble.server.status.MembershipWarnings;
+import dev.ensemble.server.status.Metrics;
 import dev.ensemble.server.status.NoLeaderWarning;
+import dev.ensemble.server.status.SecurityStatus;
 import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.status.StorageStatus;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
@@ -302,13 +302,29 @@ final class NodeStartup {
             List<String> portWarnings) {
         SuperUserFiles superUser = replication.authentication().superUser();
         Store store = storage.store();
-PeerLoop loop = replication.loop();
-statusSource.started(network.clients(), network.links(),
-new StorageStatus(store.metrics(), () -> store.undoFiles().bytes(), watchdog::space, store.oldVersions(), replication.checkpointer(), scrubber),
-new SecurityStatus(replication.schemes(), keys.members(), keys.clients(), () -> superUser == null ? null : superUser.status()),
-new Metrics.Sources(context.memory(), loop.statistics(), storage.figures(), startPauseMonitor()),
-new StatusSource.MemberThreads(watchdog::stuckThread, loop::sessionDeadlines),
-warnings(portWarnings, storage.recovered()));
+        PeerLoop loop = replication.loop();
+        statusSource.started(
+                network.clients(),
+                network.links(),
+                new StorageStatus(
+                        store.metrics(),
+                        () -> store.undoFiles().bytes(),
+                        watchdog::space,
+                        store.oldVersions(),
+                        replication.checkpointer(),
+                        scrubber),
+                new SecurityStatus(
+                        replication.schemes(),
+                        keys.members(),
+                        keys.clients(),
+                        () -> superUser == null ? null : superUser.status()),
+                new Metrics.Sources(
+                        context.memory(),
+                        loop.statistics(),
+                        storage.figures(),
+                        startPauseMonitor()),
+                new StatusSource.MemberThreads(watchdog::stuckThread, loop::sessionDeadlines),
+                warnings(portWarnings, storage.recovered()));
     }
 
     private List<String> warnings(List<String> portWarnings, RecoveredData recovered) {

@@ -1,8 +1,5 @@
 package dev.ensemble.server.status;
 
-import dev.ensemble.server.store.RecoveredData;
-import dev.ensemble.server.metrics.SummarySnapshot;
-import dev.ensemble.server.metrics.Summary;
 import com.sun.management.UnixOperatingSystemMXBean;
 
 import dev.ensemble.server.client.stats.ClientCounter;
@@ -15,7 +12,10 @@ import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.member.TreeUsage;
 import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.memory.MemoryShare;
+import dev.ensemble.server.metrics.Summary;
+import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.process.PauseMonitor;
+import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.zab.LookingCause;
 import dev.ensemble.server.zab.Peer;
@@ -46,7 +46,11 @@ public final class Metrics implements AutoCloseable {
     /// The statistics that only metrics show.
     ///
     /// @param pauses null if the pause monitor is off
-    public record Sources(MemoryBudget memory, MemberStatistics times, StartupStats start, @Nullable PauseMonitor pauses) {}
+    public record Sources(
+            MemoryBudget memory,
+            MemberStatistics times,
+            StartupStats start,
+            @Nullable PauseMonitor pauses) {}
 
     /// Statistics of the last startup.
     ///
@@ -145,7 +149,8 @@ public final class Metrics implements AutoCloseable {
         if (status == null) {
             return List.of();
         }
-        Sources sources = statusSource.metricSources(); StorageStatus storage = statusSource.storage();
+        Sources sources = statusSource.metricSources();
+        StorageStatus storage = statusSource.storage();
         var to = new MetricList();
         to.gauge("uptime", "Uptime in ms", statusSource.uptimeMillis());
         UnixOperatingSystemMXBean process = JvmMetrics.process();
@@ -162,7 +167,9 @@ public final class Metrics implements AutoCloseable {
         addTimes(to, sources.times());
         addLog(to, storage.log());
         to.gauge(
-                "history_bytes", "Disk space that history uses", storage.historyBytes().getAsLong());
+                "history_bytes",
+                "Disk space that history uses",
+                storage.historyBytes().getAsLong());
         addSpace(to, storage.space().get(), status);
         ScrubReport.addMetrics(to, storage.scrubber().status());
         to.flag(

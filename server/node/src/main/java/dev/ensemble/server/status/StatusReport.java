@@ -42,7 +42,8 @@ public final class StatusReport {
                     false,
                     config.warnings());
         }
-        StorageStatus storage = statusSource.storage(); SecurityStatus security = statusSource.security();
+        StorageStatus storage = statusSource.storage();
+        SecurityStatus security = statusSource.security();
         ReloadStatus file = statusSource.reloadStatus();
         MemberIdentity identity = status.progress().identity();
         QuorumConfig committed = status.configuration();

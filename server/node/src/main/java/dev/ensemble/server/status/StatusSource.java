@@ -1,7 +1,5 @@
 package dev.ensemble.server.status;
 
-import java.util.concurrent.CompletionStage;
-import java.util.function.LongFunction;
 import dev.ensemble.server.admin.api.RebalanceReport;
 import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.admin.api.StatusJson.SuperUser;
@@ -9,19 +7,9 @@ import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.link.Links;
-import dev.ensemble.server.loop.Checkpointer;
 import dev.ensemble.server.loop.MemberStatus;
-import dev.ensemble.server.loop.PeerLoop;
-import dev.ensemble.server.loop.Scrubber;
 import dev.ensemble.server.loop.Watchdog;
-import dev.ensemble.server.memory.MemoryBudget;
-import dev.ensemble.server.metrics.Summary;
-import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.model.QuorumConfig;
-import dev.ensemble.server.process.PauseMonitor;
-import dev.ensemble.server.store.RecoveredData;
-import dev.ensemble.server.store.Store;
-import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.liveness.IdleLimit;
 import dev.ensemble.server.zab.liveness.Liveness;
@@ -34,6 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -47,7 +37,9 @@ public final class StatusSource {
     ///
     /// @param stuckAt returns which thread is stuck at a monotonic time; null if none is
     /// @param sessionDeadlines asks the peer thread for its sessions, by monotonic deadline
-    public record MemberThreads(LongFunction<@Nullable String> stuckAt, Supplier<CompletionStage<@Nullable SortedMap<Long, List<Long>>>> sessionDeadlines) {}
+    public record MemberThreads(
+            LongFunction<@Nullable String> stuckAt,
+            Supplier<CompletionStage<@Nullable SortedMap<Long, List<Long>>>> sessionDeadlines) {}
 
     private static final long STALE_NANOS = IdleLimit.MAX_NANOS + 1_000_000_000L;
     private static final long STUCK_NANOS = 10_000_000_000L;
@@ -75,7 +67,6 @@ public final class StatusSource {
     private List<String> startWarnings = List.of();
     private volatile boolean isStarted;
 
-
     private volatile @Nullable MemberStatus latest;
     private volatile boolean draining;
     private volatile @Nullable String formerZooKeeperWarning;
@@ -92,9 +83,23 @@ public final class StatusSource {
     }
 
     /// @param links null for a standalone server
-    public void started(ClientServer clients, @Nullable Links links, StorageStatus storage, SecurityStatus security, Metrics.Sources metricSources, MemberThreads threads, List<String> startWarnings) {
-this.clients = clients; this.links = links; this.storage = storage; this.security = security; this.metricSources = metricSources; this.threads = threads; this.startWarnings = startWarnings; isStarted = true;
-}
+    public void started(
+            ClientServer clients,
+            @Nullable Links links,
+            StorageStatus storage,
+            SecurityStatus security,
+            Metrics.Sources metricSources,
+            MemberThreads threads,
+            List<String> startWarnings) {
+        this.clients = clients;
+        this.links = links;
+        this.storage = storage;
+        this.security = security;
+        this.metricSources = metricSources;
+        this.threads = threads;
+        this.startWarnings = startWarnings;
+        isStarted = true;
+    }
 
     /// Called by the peer thread with each new status.
     public void update(MemberStatus status) {
@@ -167,9 +172,12 @@ this.clients = clients; this.links = links; this.storage = storage; this.securit
     }
 
     private <T> T whenStarted(Supplier<@Nullable T> field) {
-T value = isStarted ? field.get() : null;
-if (value == null) { throw new IllegalStateException("the member has not started"); }
-return value; }
+        T value = isStarted ? field.get() : null;
+        if (value == null) {
+            throw new IllegalStateException("the member has not started");
+        }
+        return value;
+    }
 
     public ClientServer clients() {
         return whenStarted(() -> clients);
@@ -181,15 +189,24 @@ return value; }
     }
 
     public AuthSchemes schemes() {
-        return security().schemes(); }
+        return security().schemes();
+    }
 
-public StorageStatus storage() { return whenStarted(() -> storage); }
+    public StorageStatus storage() {
+        return whenStarted(() -> storage);
+    }
 
-SecurityStatus security() { return whenStarted(() -> security); }
+    SecurityStatus security() {
+        return whenStarted(() -> security);
+    }
 
-public Metrics.Sources metricSources() { return whenStarted(() -> metricSources); }
+    public Metrics.Sources metricSources() {
+        return whenStarted(() -> metricSources);
+    }
 
-MemberThreads threads() { return whenStarted(() -> threads); }
+    MemberThreads threads() {
+        return whenStarted(() -> threads);
+    }
 
     /// Returns the linked members whose round trip has been measured, by myid.
     SortedMap<Integer, Liveness.OfMember> measuredLinks() {
@@ -350,8 +367,7 @@ MemberThreads threads() { return whenStarted(() -> threads); }
                 warnings.add("links between members are TLS, but plaintext is still accepted");
             }
             warnings.addAll(links.listenWarnings());
-            links
-                    .warnings()
+            links.warnings()
                     .forEach((id, text) -> warnings.add("link with member " + id + ": " + text));
         }
         SuperUser superUser = security().superUser().get();

@@ -115,7 +115,8 @@ final class AdminCommandsTest {
 
     @Test
     void aReportThatDoesNotFitIntoMemoryIsRejected() throws Exception {
-        MemoryShare clients = server.node().statusSource().metricSources().memory().pool().requests();
+        MemoryShare clients =
+                server.node().statusSource().metricSources().memory().pool().requests();
         long taken = clients.limitBytes() / 10 * 9;
         clients.reserve(taken);
         try {

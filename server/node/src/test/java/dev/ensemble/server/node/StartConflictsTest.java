@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.status.Metrics;
-import dev.ensemble.server.status.RunningParts;
+import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.testkit.Await;
 import dev.ensemble.server.testkit.FreePorts;
 import dev.ensemble.server.testkit.RawConnection;
@@ -150,8 +149,8 @@ final class StartConflictsTest {
             assertEquals(0, node.ports().metrics());
             assertTrue(node.ports().client() > 0);
             StatusSource source = node.statusSource();
-Await.until("the first status", () -> source.latest() != null, 60, () -> "");
-String warnings = "" + source.warnings(Objects.requireNonNull(source.latest()));
+            Await.until("the first status", () -> source.latest() != null, 60, () -> "");
+            String warnings = "" + source.warnings(Objects.requireNonNull(source.latest()));
             assertTrue(warnings.contains("admin.serverPort=8080 cannot be opened"), warnings);
             assertTrue(warnings.contains("metricsProvider.httpPort=7000 cannot"), warnings);
         }

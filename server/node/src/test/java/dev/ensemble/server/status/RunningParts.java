@@ -6,6 +6,14 @@ import java.util.List;
 public final class RunningParts {
     private RunningParts() {}
 
-    public static void copy(StatusSource from, StatusSource to) { to.started(from.clients(), null, from.storage(), from.security(), from.metricSources(), from.threads(), List.of());
+    public static void copy(StatusSource from, StatusSource to) {
+        to.started(
+                from.clients(),
+                null,
+                from.storage(),
+                from.security(),
+                from.metricSources(),
+                from.threads(),
+                List.of());
     }
 }

@@ -1,6 +1,5 @@
 package dev.ensemble.server.client;
 
-import dev.ensemble.server.session.Watches;
 import dev.ensemble.server.client.activity.ClientId;
 import dev.ensemble.server.client.activity.ConnectionActivity;
 import dev.ensemble.server.client.activity.ConnectionDetails;
@@ -17,6 +16,7 @@ import dev.ensemble.server.client.stats.ConnectionInfo;
 import dev.ensemble.server.client.stats.FourLetterWords;
 import dev.ensemble.server.client.stats.RequestPauses;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.session.Watches;
 import dev.ensemble.server.tls.MeteredSslHandler;
 import dev.ensemble.server.wire.ClientCodec;
 import dev.ensemble.server.wire.Handshake;
@@ -89,7 +89,9 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private final Channel channel;
     private final InetSocketAddress remote;
     private final ClientServer server;
-    private final IoThread ioThread; private final Watches<ClientConnection> watches; private final SessionReporter reports;
+    private final IoThread ioThread;
+    private final Watches<ClientConnection> watches;
+    private final SessionReporter reports;
     private final Turn turn;
 
     /// Null on a plaintext-only port.
@@ -120,7 +122,9 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         this.channel = channel;
         this.remote = remote;
         this.server = server;
-        this.ioThread = loop; this.watches = loop.watches; this.reports = loop.reports;
+        this.ioThread = loop;
+        this.watches = loop.watches;
+        this.reports = loop.reports;
         this.turn = loop.turn;
         this.account = account;
         this.drain = loop.drain;

@@ -66,7 +66,12 @@ public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable
             myid = myidFor("ssl.quorum.trustStore.location", config);
         }
         TlsSettings members = Objects.requireNonNull(new TlsConfig(values, myid).read().members());
-        return new TlsDialer.Settings(needsKey ? members.keyStore() : null, members.trustStore(), members.algorithms(), false, TlsSettings.Revocation.NONE);
+        return new TlsDialer.Settings(
+                needsKey ? members.keyStore() : null,
+                members.trustStore(),
+                members.algorithms(),
+                false,
+                TlsSettings.Revocation.NONE);
     }
 
     /// Returns the member's id if the key's value depends on it, and 0 otherwise.

@@ -90,7 +90,15 @@ final class AuthConfig {
         if (sasl != null) {
             known.add("sasl");
         }
-        return new Config.Auth(values.isOn("skipACL"), new Config.Digest(digest, superDigest, superUser(), algorithm), x509, sasl, ensembles, enforced(known), kerberos, LoginConfig.ofMember(values, isQuorumPortOpen));
+        return new Config.Auth(
+                values.isOn("skipACL"),
+                new Config.Digest(digest, superDigest, superUser(), algorithm),
+                x509,
+                sasl,
+                ensembles,
+                enforced(known),
+                kerberos,
+                LoginConfig.ofMember(values, isQuorumPortOpen));
     }
 
     private Config.@Nullable SuperUser superUser() throws InvalidConfig {

@@ -41,12 +41,24 @@ public record Config(
         int myid,
         Path dataDir,
         Path dataLogDir,
-        Auth auth, Tls tls, Features features, Monitoring monitoring, Reloadable reloadable, List<String> warnings, ConfigFile file) {
+        Auth auth,
+        Tls tls,
+        Features features,
+        Monitoring monitoring,
+        Reloadable reloadable,
+        List<String> warnings,
+        ConfigFile file) {
 
     /// The groups with values that may change while a member runs.
     ///
     /// @param hash of the values in use, as `/v1/status` shows it (`docs/http-api.md`)
-    public record Reloadable(Timing timing, Clients clients, Storage storage, Membership membership, Admin admin, String hash) {}
+    public record Reloadable(
+            Timing timing,
+            Clients clients,
+            Storage storage,
+            Membership membership,
+            Admin admin,
+            String hash) {}
 
     /// Optional behavior of the tree and of sessions.
     public record Features(Znodes znodes, Sessions sessions) {}
@@ -149,7 +161,11 @@ public record Config(
     ///   none
     /// @param superUser files with additional superuser credentials; null if there are none
     /// @param algorithm a name that [MessageDigest] supports
-    public record Digest(boolean enabled, @Nullable String superDigest, @Nullable SuperUser superUser, String algorithm) {}
+    public record Digest(
+            boolean enabled,
+            @Nullable String superDigest,
+            @Nullable SuperUser superUser,
+            String algorithm) {}
 
     /// Files with the superuser's credentials, which may change while the member runs.
     ///
@@ -222,7 +238,8 @@ public record Config(
             StoreOptions.LogRetention tail,
             HistoryLimits history,
             long scrubIntervalMillis,
-            boolean trustEmptyLog, int fsyncWarningMillis) {
+            boolean trustEmptyLog,
+            int fsyncWarningMillis) {
         public static final long LOW_WATER_BYTES = 256L << 20;
 
         /// Returns the low-water mark in bytes; negative if it depends on the volume.
@@ -344,7 +361,11 @@ public record Config(
             Endpoint endpoint,
             String commandUrl,
             int idleTimeoutMillis,
-            boolean snapshotEnabled, int snapshotIntervalMillis, boolean required, boolean console, Access access) {
+            boolean snapshotEnabled,
+            int snapshotIntervalMillis,
+            boolean required,
+            boolean console,
+            Access access) {
         /// Commands that expose client activity or are expensive. Callers on other hosts need a
         /// trusted identity for them.
         public static final Set<String> SENSITIVE_COMMANDS =
@@ -371,7 +392,13 @@ public record Config(
     /// @param tokenMayWrite whether the admin token and permits may change znodes
     /// @param trusted an ACL that grants everything to the identities that this port trusts, in
     ///   addition to the superuser
-    public record Access(@Nullable Path tokenFile, @Nullable Path operatorKeys, Set<String> openCommands, Set<String> hostNames, boolean tokenMayWrite, List<Acl> trusted) {}
+    public record Access(
+            @Nullable Path tokenFile,
+            @Nullable Path operatorKeys,
+            Set<String> openCommands,
+            Set<String> hostNames,
+            boolean tokenMayWrite,
+            List<Acl> trusted) {}
 
     /// The port for Prometheus.
     ///
@@ -430,19 +457,34 @@ public record Config(
     }
 
     /// Returns a copy with new values for everything that may change while a member runs.
-    Config with(Reloadable other) { return new Config(myid, dataDir, dataLogDir, auth, tls, features, monitoring, other, warnings, file); }
+    Config with(Reloadable other) {
+        return new Config(
+                myid, dataDir, dataLogDir, auth, tls, features, monitoring, other, warnings, file);
+    }
 
-public Timing timing() { return reloadable.timing(); }
+    public Timing timing() {
+        return reloadable.timing();
+    }
 
-public Clients clients() { return reloadable.clients(); }
+    public Clients clients() {
+        return reloadable.clients();
+    }
 
-public Storage storage() { return reloadable.storage(); }
+    public Storage storage() {
+        return reloadable.storage();
+    }
 
-public Membership membership() { return reloadable.membership(); }
+    public Membership membership() {
+        return reloadable.membership();
+    }
 
-public Admin admin() { return reloadable.admin(); }
+    public Admin admin() {
+        return reloadable.admin();
+    }
 
-public String hash() { return reloadable.hash(); }
+    public String hash() {
+        return reloadable.hash();
+    }
 
     /// Returns this member as the file declares it.
     public QuorumConfig.Server self() {

@@ -85,8 +85,16 @@ public final class ConfigParser {
                 new ConfigParser(
                         file, inForce, withOptions(new ConfigValues(inForce), file.jvmOptions()));
         Config next =
-                running.with(new Config.Reloadable(parser.timing(running.membership().standalone()), new ClientConfig(parser.values).read(running.clients().endpoint()), parser.storage(), parser.changedMembership(running, now, dynamicText)
-                                .withPreferredLeader(parser.values.number("preferredLeader")), admin(parser.values), ConfigFile.hash(inForce)));
+                running.with(
+                        new Config.Reloadable(
+                                parser.timing(running.membership().standalone()),
+                                new ClientConfig(parser.values).read(running.clients().endpoint()),
+                                parser.storage(),
+                                parser.changedMembership(running, now, dynamicText)
+                                        .withPreferredLeader(
+                                                parser.values.number("preferredLeader")),
+                                admin(parser.values),
+                                ConfigFile.hash(inForce)));
         return new Reloaded(
                 next,
                 ConfigFile.hashedLines(inForce),
@@ -175,11 +183,28 @@ public final class ConfigParser {
         Path logDir = values.path("dataLogDir");
         Path dataLogDir = logDir == null ? dataDir : logDir;
         Config.Clients clientPorts = clients.read(clientEndpoint);
-Config.Auth auth = new AuthConfig(values, tls, membership).read();
-var features = new Config.Features(znodes(myid), clients.sessions(standalone));
-var reloadable = new Config.Reloadable(timing, clientPorts, storage(), membership.membership(), admin(values), ConfigFile.hash(raw));
-var monitoring = new Config.Monitoring(metrics(), pauses());
-return new Config(myid, dataDir, dataLogDir, auth, tls, features, monitoring, reloadable, values.warnings(), file);
+        Config.Auth auth = new AuthConfig(values, tls, membership).read();
+        var features = new Config.Features(znodes(myid), clients.sessions(standalone));
+        var reloadable =
+                new Config.Reloadable(
+                        timing,
+                        clientPorts,
+                        storage(),
+                        membership.membership(),
+                        admin(values),
+                        ConfigFile.hash(raw));
+        var monitoring = new Config.Monitoring(metrics(), pauses());
+        return new Config(
+                myid,
+                dataDir,
+                dataLogDir,
+                auth,
+                tls,
+                features,
+                monitoring,
+                reloadable,
+                values.warnings(),
+                file);
     }
 
     /// Warns about each key without effect, and rejects keys that request an unsupported
@@ -321,9 +346,16 @@ return new Config(myid, dataDir, dataLogDir, auth, tls, features, monitoring, re
     }
 
     private Config.Storage storage() throws InvalidConfig {
-        return new Config.Storage(values.number("disk.lowWaterMegabytes"), values.decimal("snapshotSizeFactor"), tail(), new HistoryLimits(
+        return new Config.Storage(
+                values.number("disk.lowWaterMegabytes"),
+                values.decimal("snapshotSizeFactor"),
+                tail(),
+                new HistoryLimits(
                         (long) values.number("history.megabytes") << 20,
-                        TimeUnit.HOURS.toMillis(values.number("history.hours"))), TimeUnit.HOURS.toMillis(values.number("scrub.intervalHours")), values.isOn("dataLogDir.trust.empty"), values.number("fsync.warningthresholdms"));
+                        TimeUnit.HOURS.toMillis(values.number("history.hours"))),
+                TimeUnit.HOURS.toMillis(values.number("scrub.intervalHours")),
+                values.isOn("dataLogDir.trust.empty"),
+                values.number("fsync.warningthresholdms"));
     }
 
     private StoreOptions.LogRetention tail() throws InvalidConfig {
@@ -338,12 +370,26 @@ return new Config(myid, dataDir, dataLogDir, auth, tls, features, monitoring, re
         if (!url.startsWith("/")) {
             throw InvalidConfig.of("admin.commandURL", url, "it must start with /");
         }
-        return new Config.Admin(values.isOn("admin.enableServer"), new Endpoint(
+        return new Config.Admin(
+                values.isOn("admin.enableServer"),
+                new Endpoint(
                         values.textOrDefault("admin.serverAddress"),
-                        values.number("admin.serverPort")), url, values.number("admin.idleTimeout"), values.isOn("admin.snapshot.enabled"), 
-// ZooKeeper's default is 300000, which it treats as microseconds.
-                values.number("admin.rateLimiterIntervalInMS"), Stream.of("serverPort", "serverAddress", "tokenFile", "operatorKeys")
-                        .anyMatch(key -> values.has("admin." + key)), values.isOn("admin.console"), new Config.Access(values.path("admin.tokenFile"), values.path("admin.operatorKeys"), openCommands(values), hostNames(values), values.isOn("admin.tokenMayWrite"), AuthConfig.trustedIdentities(values)));
+                        values.number("admin.serverPort")),
+                url,
+                values.number("admin.idleTimeout"),
+                values.isOn("admin.snapshot.enabled"),
+                // ZooKeeper's default is 300000, which it treats as microseconds.
+                values.number("admin.rateLimiterIntervalInMS"),
+                Stream.of("serverPort", "serverAddress", "tokenFile", "operatorKeys")
+                        .anyMatch(key -> values.has("admin." + key)),
+                values.isOn("admin.console"),
+                new Config.Access(
+                        values.path("admin.tokenFile"),
+                        values.path("admin.operatorKeys"),
+                        openCommands(values),
+                        hostNames(values),
+                        values.isOn("admin.tokenMayWrite"),
+                        AuthConfig.trustedIdentities(values)));
     }
 
     private static Set<String> hostNames(ConfigValues values) throws InvalidConfig {
@@ -409,5 +455,4 @@ return new Config(myid, dataDir, dataLogDir, auth, tls, features, monitoring, re
                         values.number("jvm.pause.warn-threshold.ms"));
         return values.isOn("jvm.pause.monitor") ? pauses : null;
     }
-
 }

@@ -84,7 +84,13 @@ final class TlsConfig {
             return null;
         }
         rejectClasses(CLIENT);
-        return new TlsDialer.Settings(store(CLIENT + "keyStore."), store(CLIENT + "trustStore."), new TlsSettings.Algorithms(protocols(CLIENT), list(CLIENT + "ciphersuites")), values.isOn(CLIENT + "hostnameVerification"), new TlsSettings.Revocation(values.isOn(CLIENT + "crl"), values.isOn(CLIENT + "ocsp")));
+        return new TlsDialer.Settings(
+                store(CLIENT + "keyStore."),
+                store(CLIENT + "trustStore."),
+                new TlsSettings.Algorithms(protocols(CLIENT), list(CLIENT + "ciphersuites")),
+                values.isOn(CLIENT + "hostnameVerification"),
+                new TlsSettings.Revocation(
+                        values.isOn(CLIENT + "crl"), values.isOn(CLIENT + "ocsp")));
     }
 
     private @Nullable Endpoint secureEndpoint() throws InvalidConfig {
@@ -122,7 +128,20 @@ final class TlsConfig {
                             + (quorum ? "" : ", or " + prefix + "clientAuth must be none"));
         }
         boolean verify = values.isOn(prefix + "hostnameVerification");
-        return new TlsSettings(prefix, keyStore, trustStore, new TlsSettings.Algorithms(protocols(prefix), list(prefix + "ciphersuites")), clientAuth, new TlsSettings.Revocation(values.isOn(prefix + "crl"), values.isOn(prefix + "ocsp")), verify, verify && values.isOn(prefix + "clientHostnameVerification", quorum), new TlsSettings.Handshakes(values.number(prefix + "handshakeDetectionTimeoutMillis"), Math.max(0, handshakeLimit())), reload);
+        return new TlsSettings(
+                prefix,
+                keyStore,
+                trustStore,
+                new TlsSettings.Algorithms(protocols(prefix), list(prefix + "ciphersuites")),
+                clientAuth,
+                new TlsSettings.Revocation(
+                        values.isOn(prefix + "crl"), values.isOn(prefix + "ocsp")),
+                verify,
+                verify && values.isOn(prefix + "clientHostnameVerification", quorum),
+                new TlsSettings.Handshakes(
+                        values.number(prefix + "handshakeDetectionTimeoutMillis"),
+                        Math.max(0, handshakeLimit())),
+                reload);
     }
 
     private int handshakeLimit() throws InvalidConfig {

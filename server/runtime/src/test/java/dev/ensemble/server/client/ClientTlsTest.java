@@ -145,7 +145,17 @@ final class ClientTlsTest {
     }
 
     private TlsSettings settings(ClientAuth clientAuth) {
-        return new TlsSettings("ssl.", store("ssl.keyStore.", "server.pem", "PEM", null), store("ssl.trustStore.", "trusted.pem", "PEM", null), new TlsSettings.Algorithms(List.of("TLSv1.3", "TLSv1.2"), List.of()), clientAuth, TlsSettings.Revocation.NONE, true, false, new TlsSettings.Handshakes(5000, 0), true);
+        return new TlsSettings(
+                "ssl.",
+                store("ssl.keyStore.", "server.pem", "PEM", null),
+                store("ssl.trustStore.", "trusted.pem", "PEM", null),
+                new TlsSettings.Algorithms(List.of("TLSv1.3", "TLSv1.2"), List.of()),
+                clientAuth,
+                TlsSettings.Revocation.NONE,
+                true,
+                false,
+                new TlsSettings.Handshakes(5000, 0),
+                true);
     }
 
     private TlsSettings.Store store(
@@ -367,7 +377,17 @@ final class ClientTlsTest {
         TlsSettings from = settings(ClientAuth.NEED);
         int port =
                 listen(
-                        new TlsSettings(from.prefix(), from.keyStore(), from.trustStore(), from.algorithms(), from.clientAuth(), new TlsSettings.Revocation(true, false), true, false, new TlsSettings.Handshakes(5000, 0), false),
+                        new TlsSettings(
+                                from.prefix(),
+                                from.keyStore(),
+                                from.trustStore(),
+                                from.algorithms(),
+                                from.clientAuth(),
+                                new TlsSettings.Revocation(true, false),
+                                true,
+                                false,
+                                new TlsSettings.Handshakes(5000, 0),
+                                false),
                         false);
         assertEquals("imok", ask(socket(port, true), "ruok"));
         revoked.store(directory.resolve("alice.p12"), "PKCS12", "pw");
@@ -534,6 +554,16 @@ final class ClientTlsTest {
     /// @param limit limit of concurrent TLS handshakes
     private TlsSettings withHandshakes(int limit) {
         TlsSettings from = settings(ClientAuth.NEED);
-        return new TlsSettings(from.prefix(), from.keyStore(), from.trustStore(), new TlsSettings.Algorithms(List.of("TLSv1.2"), List.of()), from.clientAuth(), TlsSettings.Revocation.NONE, true, false, new TlsSettings.Handshakes(5000, limit), false);
+        return new TlsSettings(
+                from.prefix(),
+                from.keyStore(),
+                from.trustStore(),
+                new TlsSettings.Algorithms(List.of("TLSv1.2"), List.of()),
+                from.clientAuth(),
+                TlsSettings.Revocation.NONE,
+                true,
+                false,
+                new TlsSettings.Handshakes(5000, limit),
+                false);
     }
 }

@@ -103,10 +103,27 @@ final class ConfigTest {
                         true),
                 config.clients());
         assertEquals(
-                new Config.Auth(false, new Config.Digest(true, null, null, "SHA1"), null, null, null, Set.of(), null, null),
+                new Config.Auth(
+                        false,
+                        new Config.Digest(true, null, null, "SHA1"),
+                        null,
+                        null,
+                        null,
+                        Set.of(),
+                        null,
+                        null),
                 config.auth());
         assertEquals(
-                new Config.Admin(true, new Endpoint("0.0.0.0", 8080), "/commands", 30000, true, 300, false, true, new Config.Access(null, null, Set.of(), Set.of(), false, List.of())),
+                new Config.Admin(
+                        true,
+                        new Endpoint("0.0.0.0", 8080),
+                        "/commands",
+                        30000,
+                        true,
+                        300,
+                        false,
+                        true,
+                        new Config.Access(null, null, Set.of(), Set.of(), false, List.of())),
                 config.admin());
         assertNull(config.monitoring().metrics());
         assertEquals(1000, config.storage().fsyncWarningMillis());
@@ -139,7 +156,8 @@ final class ConfigTest {
         assertEquals(new Config.Timing(1000, 20, 4, 2000, 20000, 100, 400), config.timing());
         assertEquals(Path.of("/run/ensemble/token"), config.admin().access().tokenFile());
         assertEquals(
-                new Config.Metrics(new Endpoint("0.0.0.0", 7001), true, true), config.monitoring().metrics());
+                new Config.Metrics(new Endpoint("0.0.0.0", 7001), true, true),
+                config.monitoring().metrics());
         Config.Membership membership = config.membership();
         assertEquals("0f3c-77", membership.declared().id());
         assertEquals(Config.Bootstrap.BOOTSTRAPPED, membership.bootstrap());
@@ -466,12 +484,14 @@ final class ConfigTest {
                                 metricsProvider.httpHost=127.0.0.1
                                 metricsProvider.exportJvmInfo=false
                                 """)
-                        .monitoring().metrics();
+                        .monitoring()
+                        .metrics();
         assertEquals(new Config.Metrics(new Endpoint("127.0.0.1", 7000), false, false), prometheus);
         assertNull(
                 alone(
                                 "metricsProvider.className=org.apache.zookeeper.metrics.impl.DefaultMetricsProvider")
-                        .monitoring().metrics());
+                        .monitoring()
+                        .metrics());
     }
 
     @Test

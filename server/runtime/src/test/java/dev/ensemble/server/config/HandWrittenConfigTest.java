@@ -269,7 +269,7 @@ final class HandWrittenConfigTest {
     void theShownFileHasNoSecrets(String line) throws Exception {
         Config config = load("tickTime=1500\n" + line.replace("\\\\", "\\").replace("\\n", "\n"));
         String shown = config.file().textWithoutSecrets();
-assertFalse(shown.contains("winter"), shown);
+        assertFalse(shown.contains("winter"), shown);
         assertTrue(shown.contains("tickTime=1500\n"), shown);
         assertFalse(config.warnings().toString().contains("winter"), "" + config.warnings());
     }

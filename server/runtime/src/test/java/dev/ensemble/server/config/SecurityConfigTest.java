@@ -95,14 +95,24 @@ final class SecurityConfigTest {
         assertNull(config.clients().endpoint());
         assertEquals(new Endpoint("0.0.0.0", 2281), config.tls().secureEndpoint());
         assertEquals(
-                new TlsSettings("ssl.", new TlsSettings.Store(
-                                "ssl.keyStore.", Path.of("/tls/own.p12"), "PKCS12", "secret", null), new TlsSettings.Store(
-                                "ssl.trustStore.", Path.of("/tls/ca.crt"), "PEM", null, null), new TlsSettings.Algorithms(List.of("TLSv1.3", "TLSv1.2"), List.of()), ClientAuth.NEED, TlsSettings.Revocation.NONE, true, false, new TlsSettings.Handshakes(5000, 0), false),
+                new TlsSettings(
+                        "ssl.",
+                        new TlsSettings.Store(
+                                "ssl.keyStore.", Path.of("/tls/own.p12"), "PKCS12", "secret", null),
+                        new TlsSettings.Store(
+                                "ssl.trustStore.", Path.of("/tls/ca.crt"), "PEM", null, null),
+                        new TlsSettings.Algorithms(List.of("TLSv1.3", "TLSv1.2"), List.of()),
+                        ClientAuth.NEED,
+                        TlsSettings.Revocation.NONE,
+                        true,
+                        false,
+                        new TlsSettings.Handshakes(5000, 0),
+                        false),
                 clients(config));
         assertEquals(List.of(), config.warnings());
         assertNotNull(config.auth().x509(), "certificates are identities");
         String shown = config.file().textWithoutSecrets();
-assertFalse(shown.contains("secret"), shown);
+        assertFalse(shown.contains("secret"), shown);
         assertFalse(clients(config).toString().contains("secret"));
     }
 
@@ -128,12 +138,22 @@ assertFalse(shown.contains("secret"), shown);
                         """);
         assertTrue(config.tls().clientPortUnification());
         assertEquals(
-                new TlsSettings("ssl.", new TlsSettings.Store(
+                new TlsSettings(
+                        "ssl.",
+                        new TlsSettings.Store(
                                 "ssl.keyStore.",
                                 Path.of("/tls/keys"),
                                 "JKS",
                                 null,
-                                Path.of("/tls/password")), null, new TlsSettings.Algorithms(List.of("TLSv1.2"), List.of("TLS_A", "TLS_B")), ClientAuth.NONE, new TlsSettings.Revocation(true, true), false, false, new TlsSettings.Handshakes(7, 9), true),
+                                Path.of("/tls/password")),
+                        null,
+                        new TlsSettings.Algorithms(List.of("TLSv1.2"), List.of("TLS_A", "TLS_B")),
+                        ClientAuth.NONE,
+                        new TlsSettings.Revocation(true, true),
+                        false,
+                        false,
+                        new TlsSettings.Handshakes(7, 9),
+                        true),
                 clients(config));
     }
 

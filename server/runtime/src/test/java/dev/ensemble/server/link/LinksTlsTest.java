@@ -106,13 +106,23 @@ final class LinksTlsTest {
     private PeerTls tls(Path keys, boolean dials, boolean plain) throws Exception {
         Tls loaded =
                 Tls.load(
-                        new TlsSettings("ssl.quorum.", new TlsSettings.Store(
-                                        "ssl.quorum.keyStore.", keys, "PEM", null, null), new TlsSettings.Store(
+                        new TlsSettings(
+                                "ssl.quorum.",
+                                new TlsSettings.Store(
+                                        "ssl.quorum.keyStore.", keys, "PEM", null, null),
+                                new TlsSettings.Store(
                                         "ssl.quorum.trustStore.",
                                         directory.resolve("trusted.pem"),
                                         "PEM",
                                         null,
-                                        null), new TlsSettings.Algorithms(List.of("TLSv1.3"), List.of()), ClientAuth.NEED, TlsSettings.Revocation.NONE, true, true, new TlsSettings.Handshakes(5000, 0), false));
+                                        null),
+                                new TlsSettings.Algorithms(List.of("TLSv1.3"), List.of()),
+                                ClientAuth.NEED,
+                                TlsSettings.Revocation.NONE,
+                                true,
+                                true,
+                                new TlsSettings.Handshakes(5000, 0),
+                                false));
         return new PeerTls(loaded, dials, plain);
     }
 

@@ -158,7 +158,15 @@ final class InMemoryEnsemble {
 
     private Member member(int id, QuorumConfig declared, FrameLimits limits, MemoryLimits memory) {
         return new Member(
-                new PeerConfig(id, declared, PeerConfig.Bootstrap.UNANIMOUS, "record", new PeerConfig.Timing(100 * MILLI, 400 * MILLI, 8000 * MILLI, MILLI, Long.MAX_VALUE), Hello.PROTOCOL, limits),
+                new PeerConfig(
+                        id,
+                        declared,
+                        PeerConfig.Bootstrap.UNANIMOUS,
+                        "record",
+                        new PeerConfig.Timing(
+                                100 * MILLI, 400 * MILLI, 8000 * MILLI, MILLI, Long.MAX_VALUE),
+                        Hello.PROTOCOL,
+                        limits),
                 new RecoveredPeer(
                         new MemberIdentity(MemberIdentity.State.BLANK, "", id, id, 1, Map.of()),
                         0,

@@ -130,7 +130,17 @@ final class DataRecovery {
             String keptIn = found.isCut() ? keptName(current.logDirectory(), found) : null;
             report(scan, found, keptIn);
             var recovered =
-                    new RecoveredData(self, found.epochs().accepted(), Math.max(found.epochs().current(), Zxid.epoch(scan.end())), new RecoveredData.Checkpoint(checkpoint.zxid(), checkpoint.ensemble()), tree, entries, committed, found.damage(), seen, warnings);
+                    new RecoveredData(
+                            self,
+                            found.epochs().accepted(),
+                            Math.max(found.epochs().current(), Zxid.epoch(scan.end())),
+                            new RecoveredData.Checkpoint(checkpoint.zxid(), checkpoint.ensemble()),
+                            tree,
+                            entries,
+                            committed,
+                            found.damage(),
+                            seen,
+                            warnings);
             TxnLog log =
                     TxnLog.open(
                             disk,

@@ -91,7 +91,8 @@ final class FrozenDataTest {
             lines.add(
                     String.format(
                             "state %s, committed %s",
-                            Zxid.text(found.checkpoint().zxid()), Zxid.text(found.committedZxid())));
+                            Zxid.text(found.checkpoint().zxid()),
+                            Zxid.text(found.committedZxid())));
             var codec = new TxnCodec();
             for (LogEntry entry : found.log()) {
                 Payload payload = entry.payload();

@@ -36,7 +36,9 @@ final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf>
         this.data = new byte[load.plan().mix().bytes()];
         int rate = load.plan().mix().rate();
         this.intervalNanos =
-                rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) * load.plan().mix().connections() / rate;
+                rate == 0
+                        ? 0
+                        : TimeUnit.SECONDS.toNanos(1) * load.plan().mix().connections() / rate;
     }
 
     @Override

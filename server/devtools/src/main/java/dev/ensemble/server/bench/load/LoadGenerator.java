@@ -74,7 +74,8 @@ public final class LoadGenerator {
     /// @throws IOException if the servers cannot be reached or reject the creation of the znodes
     public static LoadResult run(LoadPlan plan) throws IOException, InterruptedException {
         String root = "/bench-" + Long.toHexString(System.nanoTime());
-        return new LoadGenerator(plan, root, () -> new ZooKeeperProtocol(plan.mix().outstanding())).run();
+        return new LoadGenerator(plan, root, () -> new ZooKeeperProtocol(plan.mix().outstanding()))
+                .run();
     }
 
     /// Runs a load test on etcd, with a key in place of each znode. The keys are not deleted.

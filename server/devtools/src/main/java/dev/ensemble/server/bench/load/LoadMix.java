@@ -36,7 +36,15 @@ public record LoadMix(
     public LoadResult run(LocalCluster servers, Duration warmUp, Duration time)
             throws IOException, InterruptedException {
         var plan =
-                new LoadPlan(ConnectString.parse(servers.connectString()), this, ZNODES, warmUp, time, 1, servers.pids(), 1);
+                new LoadPlan(
+                        ConnectString.parse(servers.connectString()),
+                        this,
+                        ZNODES,
+                        warmUp,
+                        time,
+                        1,
+                        servers.pids(),
+                        1);
         return servers instanceof EtcdCluster etcd
                 ? LoadGenerator.run(plan, etcd)
                 : LoadGenerator.run(plan);

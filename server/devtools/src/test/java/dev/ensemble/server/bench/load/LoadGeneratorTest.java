@@ -22,7 +22,15 @@ final class LoadGeneratorTest {
     }
 
     private static LoadPlan plan(String where, int readPercent, int rate, List<Long> pids) {
-        return new LoadPlan(ConnectString.parse(where), new LoadMix("load", 3, 4, rate, readPercent, 50), 20, Duration.ZERO, Duration.ofMillis(300), 1, pids, 7);
+        return new LoadPlan(
+                ConnectString.parse(where),
+                new LoadMix("load", 3, 4, rate, readPercent, 50),
+                20,
+                Duration.ZERO,
+                Duration.ofMillis(300),
+                1,
+                pids,
+                7);
     }
 
     @Test

@@ -69,9 +69,14 @@ public final class AdminClient {
     /// @param caFile null to trust Java's default CAs
     static TlsDialer dialer(@Nullable Path caFile) throws TlsFailure {
         return TlsDialer.load(
-                new TlsDialer.Settings(null, caFile == null
+                new TlsDialer.Settings(
+                        null,
+                        caFile == null
                                 ? null
-                                : new TlsSettings.Store("--ca-file ", caFile, "PEM", null, null), new TlsSettings.Algorithms(List.of("TLSv1.3", "TLSv1.2"), List.of()), true, TlsSettings.Revocation.NONE));
+                                : new TlsSettings.Store("--ca-file ", caFile, "PEM", null, null),
+                        new TlsSettings.Algorithms(List.of("TLSv1.3", "TLSv1.2"), List.of()),
+                        true,
+                        TlsSettings.Revocation.NONE));
     }
 
     private static Socket connect(String host, int port, @Nullable TlsDialer tls)
