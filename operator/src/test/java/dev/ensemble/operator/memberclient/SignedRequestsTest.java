@@ -155,7 +155,7 @@ final class SignedRequestsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"409, Refused", "400, Refused", "404, Unsupported", "503, Unavailable"})
+    @CsvSource({"409, Rejected", "400, Rejected", "404, Unsupported", "503, Unavailable"})
     void theStatusSaysWhatBecameOfAZnode(int status, String kind) {
         code = status;
         answer = "{\"reason\": \"x\"}";

@@ -68,7 +68,7 @@ final class ReplacementPlanTest {
                 arguments(
                         "the leader hands over",
                         FactsBuilder.of(3).replacementRequested(1).transferLeadership(),
-                        "HandOver"),
+                        "TransferLeadership"),
                 arguments(
                         "or is evicted with RestartLast",
                         FactsBuilder.of(3).replacementRequested(1),
