@@ -61,8 +61,25 @@ record SimulationPlan(
     /// The trace begins with this text, so a change to it changes the hash of every run.
     @Override
     public String toString() {
-        return ("SimulationPlan[members=%s, clients=%s, durationNanos=%s, latencyNanos=%s, diskNanos=%s, reconnectNanos=%s, faultNanos=%s, weights=%s, criticalPointCrashProbability=%s, thinkNanos=%s, flushNanos=%s, keepEntries=%s, faultsDuringBootstrap=%s, misleadingVoteProbability=%s]")
-        .formatted(members, clients, durationNanos, latencyNanos, diskNanos, reconnectNanos, faults.intervalNanos, faults.weights, faults.criticalPointCrashProbability, thinkNanos, flushNanos, keepEntries, faults.duringBootstrap, faults.misleadingVoteProbability);
+        return ("SimulationPlan[members=%s, clients=%s, durationNanos=%s, latencyNanos=%s,"
+                    + " diskNanos=%s, reconnectNanos=%s, faultNanos=%s, weights=%s,"
+                    + " criticalPointCrashProbability=%s, thinkNanos=%s, flushNanos=%s,"
+                    + " keepEntries=%s, faultsDuringBootstrap=%s, misleadingVoteProbability=%s]")
+                .formatted(
+                        members,
+                        clients,
+                        durationNanos,
+                        latencyNanos,
+                        diskNanos,
+                        reconnectNanos,
+                        faults.intervalNanos,
+                        faults.weights,
+                        faults.criticalPointCrashProbability,
+                        thinkNanos,
+                        flushNanos,
+                        keepEntries,
+                        faults.duringBootstrap,
+                        faults.misleadingVoteProbability);
     }
 
     /// Returns the same parameters, but with these faults only, each as likely as the others.
