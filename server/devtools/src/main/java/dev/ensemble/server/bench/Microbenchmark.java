@@ -43,7 +43,7 @@ abstract class Microbenchmark extends BenchmarkCommand {
             sortOptions = false)
     static final class OfFastPaths extends Microbenchmark {
         OfFastPaths() {
-            super("(StoredCodec|FrameCodec|SharedSocket)Benchmark");
+            super("(StoredCodec|SharedSocket)Benchmark");
         }
     }
 

@@ -42,10 +42,6 @@ public final class LinkCodec {
         this.payloads = payloads;
     }
 
-    Payload.Codec payloads() {
-        return payloads;
-    }
-
     public Frame encode(long incarnation, long epoch, Message message) {
         Frame.Builder frame = Frame.newBuilder().setIncarnation(incarnation).setEpoch(epoch);
         switch (message) {

@@ -335,9 +335,9 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     }
 
     @Override
-    public void receive(FastPathCodec.Received received) {
-        checkIncarnation(received.incarnation());
-        addMessage(received.epoch(), received.message());
+    public void receive(long incarnation, long epoch, Message message) {
+        checkIncarnation(incarnation);
+        addMessage(epoch, message);
     }
 
     @Override

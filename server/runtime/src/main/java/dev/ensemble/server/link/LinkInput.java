@@ -8,8 +8,6 @@ import dev.ensemble.server.zab.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -24,8 +22,9 @@ import java.util.function.Consumer;
 final class LinkInput {
     /// Receives the content of each frame, in order.
     interface Receiver {
-        void receive(FastPathCodec.Received message);
+        void receive(long incarnation, long epoch, Message message);
 
+        /// Receives a frame of the link itself, or one with an invalid message.
         void receive(Frame frame);
 
         /// Returns whether further frames are still wanted.
@@ -107,15 +106,7 @@ final class LinkInput {
     /// @return the call that passes the content to a receiver
     private Consumer<Receiver> decode(ByteBuf bytes) {
         try {
-            FastPathCodec.Received fast = FastPathCodec.read(bytes, codec.payloads());
-            if (fast != null) {
-                return receiver -> receiver.receive(fast);
-            }
-            Frame frame = Frame.parseFrom(bytes.nioBuffer(0, bytes.writerIndex()));
-            FastPathCodec.Received forward = frame.hasForward() ? decodeForward(frame) : null;
-            return forward == null
-                    ? receiver -> receiver.receive(frame)
-                    : receiver -> receiver.receive(forward);
+            return decode(Frame.parseFrom(bytes.nioBuffer()));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         } finally {
@@ -123,17 +114,18 @@ final class LinkInput {
         }
     }
 
-    /// Returns a forwarded write; null if it is invalid, which the receiver handles.
-    private FastPathCodec.@Nullable Received decodeForward(Frame frame) {
+    private Consumer<Receiver> decode(Frame frame) {
         try {
             Message message = codec.decode(frame);
-            return message == null
-                    ? null
-                    : new FastPathCodec.Received(
-                            frame.getIncarnation(), LinkCodec.epoch(frame.getEpoch()), message);
+            if (message != null) {
+                long incarnation = frame.getIncarnation();
+                long epoch = LinkCodec.epoch(frame.getEpoch());
+                return receiver -> receiver.receive(incarnation, epoch, message);
+            }
         } catch (RuntimeException | StackOverflowError _) {
-            return null;
+            // The receiver decides whether this fails one request or the link.
         }
+        return receiver -> receiver.receive(frame);
     }
 
     void release() {

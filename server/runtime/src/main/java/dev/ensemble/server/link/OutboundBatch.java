@@ -204,7 +204,7 @@ final class OutboundBatch {
         ByteString encoded = out.encoded();
         if (encoded != null) {
             to.writeInt(encoded.size()).writeBytes(encoded.asReadOnlyByteBuffer());
-        } else if (!FastPathCodec.write(to, own, out.epoch(), out.message())) {
+        } else {
             encode(out, own);
             encodedFrame.writeTo(to);
         }

@@ -1,10 +1,8 @@
 package dev.ensemble.server.link;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,12 +25,10 @@ import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.RecentLog;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -183,63 +179,8 @@ final class LinkCodecTest {
         assertEquals(describe(message), describe(decoded));
     }
 
-    /// Messages with fields that are 0, which Protobuf omits, and with large numbers.
-    static Stream<Message> hotMessages() {
-        var header = new TxnHeader(-5, 3, -1, 1L << 40 | 7, 1234);
-        return Stream.concat(
-                messages().filter(each -> write(1, 1, each) != null),
-                Stream.of(
-                        new Message.Proposal(
-                                ZXID,
-                                PAYLOADS.encode(header, new Txn.Delete("/" + "x".repeat(300)))),
-                        new Message.Commit(0),
-                        new Message.Ack(Long.MAX_VALUE),
-                        new Message.Ping(0, 0, false, List.of(), false, 0),
-                        new Message.Ping(1L << 35, ZXID, true, List.of(), true, -1),
-                        new Message.Ping(127, ZXID, true, List.of(), false, 5),
-                        new Message.Ping(128, ZXID, false, List.of(), true, 5),
-                        new Message.Pong(0, false, 0),
-                        new Message.Pong(-1, true, 1)));
-    }
-
-    /// Encodes the frame on the fast path; null if it is left to Protobuf's codec.
-    private static byte @Nullable [] write(long incarnation, long epoch, Message message) {
-        ByteBuf out = Unpooled.buffer();
-        if (!FastPathCodec.write(out, incarnation, epoch, message)) {
-            return null;
-        }
-        assertEquals(out.readInt(), out.readableBytes());
-        return ByteBufUtil.getBytes(out);
-    }
-
-    @ParameterizedTest
-    @MethodSource("hotMessages")
-    void hotMessagesHaveTheBytesOfProtobuf(Message message) {
-        for (long[] head : new long[][] {{42, 7}, {-1, 300}, {0, 0}, {1, Integer.MAX_VALUE}}) {
-            byte[] expected = CODEC.encode(head[0], head[1], message).toByteArray();
-            assertArrayEquals(expected, write(head[0], head[1], message));
-            var received = FastPathCodec.read(Unpooled.wrappedBuffer(expected), PAYLOADS);
-            assertNotNull(received);
-            assertEquals(head[0], received.incarnation());
-            assertEquals(head[1], received.epoch());
-            assertEquals(describe(message), describe(received.message()));
-        }
-    }
-
     @Test
-    void everyWriteAndHeartbeatIsHot() {
-        assertEquals(
-                Set.of(
-                        Message.Proposal.class,
-                        Message.Ack.class,
-                        Message.Commit.class,
-                        Message.Ping.class,
-                        Message.Pong.class),
-                new HashSet<>(hotMessages().map(Object::getClass).toList()));
-    }
-
-    @Test
-    void framesInAnotherFormAreLeftToProtobuf() throws InvalidProtocolBufferException {
+    void aFieldOfALaterReleaseIsIgnored() throws InvalidProtocolBufferException {
         Frame frame = CODEC.encode(42, 7, new Message.Commit(ZXID));
         byte[] withNewField =
                 frame.toBuilder()
@@ -253,7 +194,6 @@ final class LinkCodecTest {
                                         .build())
                         .build()
                         .toByteArray();
-        assertNull(FastPathCodec.read(Unpooled.wrappedBuffer(withNewField), PAYLOADS));
         assertEquals(new Message.Commit(ZXID), CODEC.decode(Frame.parseFrom(withNewField)));
     }
 
@@ -308,28 +248,14 @@ final class LinkCodecTest {
             if (random.nextInt(4) == 0) {
                 bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length + 8));
             }
-            FastPathCodec.Received hot = readHot(bytes);
             try {
-                Message message = CODEC.decode(Frame.parseFrom(bytes));
-                if (hot != null) {
-                    assertNotNull(message);
-                    assertEquals(describe(message), describe(hot.message()));
-                }
+                var _ = CODEC.decode(Frame.parseFrom(bytes));
                 understood++;
             } catch (IllegalArgumentException | InvalidProtocolBufferException _) {
-                assertNull(hot);
                 rejected++;
             }
         }
         assertTrue(rejected > 1000 && understood > 1000, rejected + " and " + understood);
-    }
-
-    private static FastPathCodec.@Nullable Received readHot(byte[] bytes) {
-        try {
-            return FastPathCodec.read(Unpooled.wrappedBuffer(bytes), PAYLOADS);
-        } catch (IllegalArgumentException _) {
-            return null;
-        }
     }
 
     private static Frame overTheWire(Frame frame) {

@@ -68,9 +68,9 @@ final class LinkInputTest {
         var input = new LinkInput(CODEC, 4 << 20, decoder::add, () -> {});
         var receiver = new Receiver();
         ByteBuf stream = allocator.ioBuffer();
-        FastPathCodec.write(stream, 1, 1, proposal(1, 10));
-        FastPathCodec.write(stream, 1, 1, proposal(2, 3 << 20));
-        FastPathCodec.write(stream, 1, 1, proposal(3, 10));
+        write(stream, proposal(1, 10));
+        write(stream, proposal(2, 3 << 20));
+        write(stream, proposal(3, 10));
         input.read(allocator, stream, receiver);
         input.passOnDecoded(receiver);
         assertEquals(List.of(1L), zxids);
@@ -92,7 +92,7 @@ final class LinkInputTest {
         ByteBuf stream = Unpooled.buffer();
         var frameEnds = new HashSet<Integer>();
         for (int zxid = 1; zxid <= FRAMES; zxid++) {
-            FastPathCodec.write(stream, 1, 1, proposal(zxid, PATH_BYTES));
+            write(stream, proposal(zxid, PATH_BYTES));
             frameEnds.add(stream.writerIndex());
         }
         var reads = new ArrayList<byte[]>();
@@ -105,6 +105,11 @@ final class LinkInputTest {
         return reads;
     }
 
+    static void write(ByteBuf out, Message message) {
+        byte[] frame = CODEC.encode(1, 1, message).toByteArray();
+        out.writeInt(frame.length).writeBytes(frame);
+    }
+
     static Message.Proposal proposal(long zxid, int bytes) {
         var header = new TxnHeader(1, 1, 1, zxid, 1);
         return new Message.Proposal(
@@ -113,8 +118,8 @@ final class LinkInputTest {
 
     private final class Receiver implements LinkInput.Receiver {
         @Override
-        public void receive(FastPathCodec.Received received) {
-            zxids.add(((Message.Proposal) received.message()).zxid());
+        public void receive(long incarnation, long epoch, Message message) {
+            zxids.add(((Message.Proposal) message).zxid());
         }
 
         @Override

@@ -53,11 +53,11 @@ final class NarrowLinkTest {
     private final LinkInput.Receiver receiver =
             new LinkInput.Receiver() {
                 @Override
-                public void receive(FastPathCodec.Received received) {
+                public void receive(long incarnation, long epoch, Message message) {
                     arrived.add(
-                            received.message() instanceof Message.Ack ack
+                            message instanceof Message.Ack ack
                                     ? ack.zxid()
-                                    : ((Message.Proposal) received.message()).zxid());
+                                    : ((Message.Proposal) message).zxid());
                 }
 
                 @Override
@@ -128,8 +128,7 @@ final class NarrowLinkTest {
     }
 
     private void add(Message message) {
-        output.add(
-                frame -> FastPathCodec.write(frame, 1, 1, message), message instanceof Message.Ack);
+        output.add(frame -> LinkInputTest.write(frame, message), message instanceof Message.Ack);
     }
 
     private void transfer(int maxBytes) {
