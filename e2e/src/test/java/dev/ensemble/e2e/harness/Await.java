@@ -16,8 +16,24 @@ public final class Await {
     private static final Executor PAUSE =
             CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
     private static final int MAX_LINES = 30;
+    private static final int OBSERVED_SECONDS = 20;
 
     private Await() {}
+
+    /// Waits at most [Scenario#TIMEOUT] until a condition holds.
+    public static Duration until(String what, Supplier<String> missing) {
+        return until(what, Scenario.TIMEOUT, missing);
+    }
+
+    /// Waits until a text contains a part.
+    public static Duration untilContains(String what, String part, Supplier<String> text) {
+        return until(
+                what,
+                () -> {
+                    String now = text.get();
+                    return now.contains(part) ? "" : "got: " + now;
+                });
+    }
 
     /// Waits until a condition holds.
     ///
@@ -51,6 +67,14 @@ public final class Await {
                                                 seen.subList(skipped, seen.size()))));
             }
             CompletableFuture.runAsync(() -> {}, PAUSE).join();
+        }
+    }
+
+    /// Repeats an assertion once a second for a while, to show that something does not happen.
+    public static void staysTrue(Runnable assertion) {
+        for (int i = 0; i < OBSERVED_SECONDS; i++) {
+            sleep(Duration.ofSeconds(1));
+            assertion.run();
         }
     }
 

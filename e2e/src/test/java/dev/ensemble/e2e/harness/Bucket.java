@@ -51,7 +51,6 @@ public final class Bucket implements AutoCloseable {
                         .collect(Collectors.toSet());
         Await.until(
                 "a store for backups",
-                Scenario.TIMEOUT,
                 () -> {
                     if (!program.running()) {
                         throw new AssertionError("the store ended: " + program.errors());

@@ -86,7 +86,6 @@ public final class Clients implements AutoCloseable {
         program = cluster.start("fleet-" + id, file, ClientLoad.class.getName(), arguments);
         Await.until(
                 "clients to write",
-                Scenario.TIMEOUT,
                 () -> {
                     assertTrue(program.running(), program::errors);
                     return acknowledged() >= PROGRESS_WRITES
@@ -118,7 +117,6 @@ public final class Clients implements AutoCloseable {
         long before = acknowledged();
         Await.until(
                 "progress of the clients",
-                Scenario.TIMEOUT,
                 () ->
                         acknowledged() >= before + PROGRESS_WRITES
                                 ? ""

@@ -1,5 +1,7 @@
 package dev.ensemble.e2e.harness;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -23,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -109,7 +112,12 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
     /// timeout. With the Service as the only address, one attempt to reach a powered-off node uses
     /// up the session.
     public String memberConnectString() {
-        return pods().stream()
+        return connectString(pods());
+    }
+
+    /// Returns the connect string that names these members.
+    public String connectString(List<Pod> members) {
+        return members.stream()
                 .map(pod ->
                         "%s.%s-peers.%s.svc.cluster.local:2181"
                                 .formatted(pod.getMetadata().getName(), name, namespace))
@@ -130,7 +138,6 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         String[] same = {""};
         Await.until(
                 "a transaction for which all members have a digest",
-                Scenario.TIMEOUT,
                 () -> {
                     List<Map<String, String>> all =
                             allPods().stream()
@@ -168,6 +175,37 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
     /// Returns the leader's pod according to the status.
     public String leader() {
         return status().path("leader").path("member").asText();
+    }
+
+    /// Returns the pods of all voters except the leader.
+    public List<String> followers() {
+        String leader = leader();
+        return uids().keySet().stream().filter(pod -> !pod.equals(leader)).toList();
+    }
+
+    public void awaitLeader(String pod) {
+        Await.until(
+                pod + " to lead", () -> leader().equals(pod) ? "" : "the leader is " + leader());
+    }
+
+    /// Returns the voter's pod on each node.
+    public Map<String, String> podsByNode() {
+        var nodes = new TreeMap<String, String>();
+        pods().forEach(pod -> nodes.put(pod.getSpec().getNodeName(), pod.getMetadata().getName()));
+        return nodes;
+    }
+
+    public void awaitNoPods() {
+        Await.until(
+                "the pods of " + name + " to be deleted",
+                () -> pods().isEmpty() ? "" : uids().keySet() + " are there");
+    }
+
+    /// Waits until the status reports fewer voters in sync than this.
+    public void awaitSyncedBelow(int members) {
+        Await.until(
+                "the status to show the missing member",
+                () -> status().at("/quorum/synced").asInt() < members ? "" : "all are in sync");
     }
 
     /// Returns the pods of voters and future voters, by name.
@@ -278,6 +316,17 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         return adminRequest(pod, "/v1/status");
     }
 
+    public String incarnation(String pod) {
+        return memberStatus(pod).path("identity").path("incarnation").asText();
+    }
+
+    public void assertNoMemberAcceptsPlaintext() {
+        for (String pod : uids().keySet()) {
+            String warnings = memberStatus(pod).path("warnings").toString();
+            assertFalse(warnings.contains("plaintext"), () -> "plaintext is accepted by " + pod);
+        }
+    }
+
     private JsonNode adminRequest(String pod, String path) {
         return parse(
                 client.raw(
@@ -310,7 +359,6 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
     public int znodes() {
         Await.until(
                 "the removal of ephemerals of closed sessions",
-                Scenario.TIMEOUT,
                 () -> metric("ephemerals") == 0 ? "" : metric("ephemerals") + " are there");
         return metric("znodes");
     }
@@ -320,7 +368,6 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         var said = new AtomicReference<JsonNode>();
         Await.until(
                 "the leader's answer",
-                Scenario.TIMEOUT,
                 () -> {
                     said.set(memberStatus(leader()));
                     return "";
@@ -339,6 +386,31 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
     public Duration awaitRollout(String what, Map<String, String> before, int members) {
         return Await.until(
                 what, Scenario.ROLLOUT_TIMEOUT, () -> missingForRollout(before, members));
+    }
+
+    /// Waits until one of these pods has been restarted.
+    ///
+    /// @param before uids by name
+    public void awaitFirstRestart(Map<String, String> before) {
+        Await.until(
+                "one to be restarted",
+                () -> unchangedPods(before).size() < before.size() ? "" : "none was restarted yet");
+    }
+
+    /// Waits until the pod with this uid has been replaced and the ensemble is healthy.
+    public Duration awaitSuccessor(String pod, String uid, int members) {
+        return Await.until(
+                "the ensemble to be healthy after the end of " + pod,
+                () ->
+                        uid.equals(uids().get(pod))
+                                ? pod + " was not replaced yet"
+                                : missingForHealth(members));
+    }
+
+    /// Like [#missingForHealth], but first reports why the ensemble is not `Ready`.
+    public String missingForReadiness(int members) {
+        String missing = missing("Ready");
+        return missing.isEmpty() ? missingForHealth(members) : missing;
     }
 
     /// Checks whether a rolling restart is complete and the ensemble healthy.

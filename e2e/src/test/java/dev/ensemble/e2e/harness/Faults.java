@@ -9,8 +9,11 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+
+import java.util.List;
 
 /// Faults that tests inject in an ensemble's namespace.
 public record Faults(KubernetesClient client, String namespace) {
@@ -18,17 +21,21 @@ public record Faults(KubernetesClient client, String namespace) {
 
     /// Deletes a pod like `kubectl delete pod`.
     public void delete(String pod) {
-        client.pods().inNamespace(namespace).withName(pod).delete();
+        pod(pod).delete();
     }
 
     /// Deletes a pod without a grace period.
     public void deleteAtOnce(String pod) {
-        client.pods().inNamespace(namespace).withName(pod).withGracePeriod(0).delete();
+        pod(pod).withGracePeriod(0).delete();
+    }
+
+    private PodResource pod(String name) {
+        return client.pods().inNamespace(namespace).withName(name);
     }
 
     /// Kills the process in a pod with SIGKILL.
     public void kill(Cluster cluster, String pod) {
-        Pod there = client.pods().inNamespace(namespace).withName(pod).require();
+        Pod there = pod(pod).require();
         String container = there.getStatus().getContainerStatuses().getFirst().getContainerID();
         cluster.runOnNode(
                 there.getSpec().getNodeName(),
@@ -43,19 +50,12 @@ public record Faults(KubernetesClient client, String namespace) {
     }
 
     public String node(String pod) {
-        return client.pods().inNamespace(namespace).withName(pod).require().getSpec().getNodeName();
+        return pod(pod).require().getSpec().getNodeName();
     }
 
     /// Returns the directory on the node that contains the pod's volume.
     public String directory(String pod) {
-        Pod there = client.pods().inNamespace(namespace).withName(pod).require();
-        String pvc =
-                there.getSpec().getVolumes().stream()
-                        .filter(v -> v.getPersistentVolumeClaim() != null)
-                        .findFirst()
-                        .orElseThrow()
-                        .getPersistentVolumeClaim()
-                        .getClaimName();
+        String pvc = pvcs(pod).getFirst();
         String volume =
                 client.persistentVolumeClaims()
                         .inNamespace(namespace)
@@ -71,6 +71,13 @@ public record Faults(KubernetesClient client, String namespace) {
             return source.getHostPath().getPath();
         }
         return abort("the volume of " + pod + " is not a folder on its node");
+    }
+
+    private List<String> pvcs(String pod) {
+        return pod(pod).require().getSpec().getVolumes().stream()
+                .filter(v -> v.getPersistentVolumeClaim() != null)
+                .map(v -> v.getPersistentVolumeClaim().getClaimName())
+                .toList();
     }
 
     /// Marks a node as unschedulable, or as schedulable again.
@@ -115,12 +122,7 @@ public record Faults(KubernetesClient client, String namespace) {
     ///
     /// @return the number of deleted PVCs
     public int loseVolume(String pod) {
-        Pod there = client.pods().inNamespace(namespace).withName(pod).require();
-        var pvcs =
-                there.getSpec().getVolumes().stream()
-                        .filter(v -> v.getPersistentVolumeClaim() != null)
-                        .map(v -> v.getPersistentVolumeClaim().getClaimName())
-                        .toList();
+        List<String> pvcs = pvcs(pod);
         // The PVCs disappear after the pod, and the next pod waits for new ones.
         pvcs.forEach(pvc ->
                 client.persistentVolumeClaims().inNamespace(namespace).withName(pvc).delete());

@@ -110,12 +110,16 @@ public final class Operator implements AutoCloseable {
         namespaces.awaitDeletions();
         values = null;
         cluster.helm("uninstall", RELEASE, "--namespace", NAMESPACE, "--ignore-not-found");
-        Await.until("the end of the operator's pods", Scenario.TIMEOUT, this::remainingPods);
+        Await.until("the end of the operator's pods", this::remainingPods);
+    }
+
+    public List<Pod> pods() {
+        return cluster.client().pods().inNamespace(NAMESPACE).list().getItems();
     }
 
     /// Returns one line about each pod in the operator's namespace.
     private String remainingPods() {
-        return cluster.client().pods().inNamespace(NAMESPACE).list().getItems().stream()
+        return pods().stream()
                 .map(Operator::describe)
                 .collect(Collectors.joining(System.lineSeparator()));
     }

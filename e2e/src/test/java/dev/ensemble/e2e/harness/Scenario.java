@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.ensemble.e2e.client.FaultyApiProxy;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.fabric8.kubernetes.client.utils.Serialization;
 
@@ -87,7 +89,7 @@ public final class Scenario implements AutoCloseable {
             cluster.controlNode(node, Cluster.NodeAction.STOP);
             cluster.controlNode(node, Cluster.NodeAction.START);
         }
-        Await.until("the restarted nodes", TIMEOUT, () -> String.join(", ", lostNodes()));
+        Await.until("the restarted nodes", () -> String.join(", ", lostNodes()));
         operator.markChanged();
     }
 
@@ -133,6 +135,11 @@ public final class Scenario implements AutoCloseable {
         return report;
     }
 
+    /// Adds a line to the report.
+    public void say(String line) {
+        report.say(line);
+    }
+
     public String namespace() {
         return namespace;
     }
@@ -146,6 +153,38 @@ public final class Scenario implements AutoCloseable {
         return client().persistentVolumeClaims().inNamespace(namespace).list().getItems().stream()
                 .map(pvc -> pvc.getStatus().getCapacity().get("storage"))
                 .toList();
+    }
+
+    /// Waits until the volumes in the namespace have these sizes.
+    public void awaitVolumeSizes(List<Quantity> wanted, Duration atMost) {
+        Await.until(
+                "volumes of " + wanted,
+                atMost,
+                () -> {
+                    List<Quantity> sizes = volumeSizes();
+                    return sizes.equals(wanted) ? "" : sizes.toString();
+                });
+    }
+
+    public List<String> nodeNames() {
+        return client().nodes().list().getItems().stream()
+                .map(node -> node.getMetadata().getName())
+                .toList();
+    }
+
+    /// Returns the objects of one kind in the scenario's namespace.
+    public <T extends HasMetadata> List<T> list(Class<T> kind) {
+        return client().resources(kind).inNamespace(namespace).list().getItems();
+    }
+
+    /// Returns a handle for an object in the scenario's namespace.
+    public <T extends HasMetadata> Resource<T> object(Class<T> kind, String name) {
+        return client().resources(kind).inNamespace(namespace).withName(name);
+    }
+
+    /// Returns fields of an object, such as `ens/orders`, by a JSONPath template.
+    public String field(String object, String template) {
+        return kubectl("get", object, "-o", "jsonpath=" + template);
     }
 
     /// Applies an `Ensemble` without waiting for it.
@@ -188,17 +227,28 @@ public final class Scenario implements AutoCloseable {
         return Serialization.unmarshal("---\n" + yaml, LinkedHashMap.class);
     }
 
-    /// Applies an `Ensemble` named `orders` without waiting for it. Its heartbeat timeout is longer
-    /// than the default, for busy machines.
+    /// Applies the usual `Ensemble` under the name `orders`.
     public EnsembleView orders(int replicas) {
+        return apply("orders", replicas);
+    }
+
+    /// Applies the usual `Ensemble` without waiting for it. Its heartbeat timeout is longer than
+    /// the default, for busy machines.
+    public EnsembleView apply(String name, int replicas) {
         return apply(
-                "orders",
+                name,
                 """
                 replicas: %d
                 config: {heartbeatTimeoutMillis: "2000"}
                 update: {minReadySeconds: 2}
                 """
                         .formatted(replicas));
+    }
+
+    /// Deletes an `Ensemble` and waits until its pods are gone.
+    public void delete(EnsembleView ensemble) {
+        kubectl("delete", "ens", ensemble.name(), "--wait=false");
+        ensemble.awaitNoPods();
     }
 
     /// Applies YAML in the scenario's namespace.
@@ -269,11 +319,7 @@ public final class Scenario implements AutoCloseable {
     public Duration awaitHealthy(EnsembleView ensemble, int members) {
         return Await.until(
                 "%s to be healthy with %d members".formatted(ensemble.name(), members),
-                TIMEOUT,
-                () -> {
-                    String missing = ensemble.missing("Ready");
-                    return missing.isEmpty() ? ensemble.missingForHealth(members) : missing;
-                });
+                () -> ensemble.missingForReadiness(members));
     }
 
     /// Starts clients without TLS.
@@ -292,6 +338,35 @@ public final class Scenario implements AutoCloseable {
     /// @param servers connect string
     public Clients clients(String servers, Clients.Options how) {
         return new Clients(cluster, report, directory, servers, id + "-" + clientRuns++, how);
+    }
+
+    /// Runs new clients until they have made progress, and checks their history.
+    public void checkClients(EnsembleView ensemble) {
+        checkClients(ensemble.connectString());
+    }
+
+    /// @param servers connect string
+    public void checkClients(String servers) {
+        try (Clients clients = clients(servers, Clients.Options.PLAIN)) {
+            clients.awaitProgress();
+            clients.finishAndCheck();
+        }
+    }
+
+    /// Transfers leadership with the plugin, and waits until the status shows the new leader.
+    ///
+    /// @return the plugin's output
+    public String transferLeadership(EnsembleView ensemble, String pod) {
+        String ordinal = pod.substring(pod.lastIndexOf('-') + 1);
+        String output =
+                plugin(
+                        "transfer-leader",
+                        "--operator-namespace",
+                        Operator.NAMESPACE,
+                        ensemble.name(),
+                        ordinal);
+        ensemble.awaitLeader(pod);
+        return output;
     }
 
     /// Starts an operator with a faulty connection to the API server. The installed operator must

@@ -53,11 +53,10 @@ class BackupIT {
             clients.awaitProgress();
             story.applyYaml(PVC);
             story.applyYaml(BACKUP);
-            Duration took =
-                    Await.until("the backup", Scenario.TIMEOUT, () -> missing(status(story)));
+            Duration took = Await.until("the backup", () -> missing(status(story)));
             clients.awaitProgress();
             clients.finishAndCheck();
-            story.report().say("a backup under load, verified, in " + Report.seconds(took));
+            story.say("a backup under load, verified, in " + Report.seconds(took));
         }
         Map<?, ?> backup = status(story);
         assertEquals("daily/before-the-fire.ensemble", backup.get("file"));
@@ -70,19 +69,15 @@ class BackupIT {
                         "{replicas: 3, config: {heartbeatTimeoutMillis: \"2000\"}, bootstrap:"
                                 + " {fromBackup: {claim: backups, file:"
                                 + " daily/before-the-fire.ensemble}}}");
-        story.report()
-                .say(
-                        "an ensemble of the same name started from the backup in "
-                                + Report.seconds(story.awaitHealthy(after, 3)));
+        story.say(
+                "an ensemble of the same name started from the backup in "
+                        + Report.seconds(story.awaitHealthy(after, 3)));
         assertEquals(3, after.voters());
         int now = after.znodes();
         // The backup may contain ephemerals of old sessions, which are removed after the restore.
         // These clients have only a few.
         assertTrue(now > znodes / 2 && now <= znodes, now + " znodes of " + znodes);
-        try (Clients clients = story.clients(after)) {
-            clients.awaitProgress();
-            clients.finishAndCheck();
-        }
+        story.checkClients(after);
         story.assertHealthy(after, 3, 0);
     }
 
@@ -90,7 +85,6 @@ class BackupIT {
         story.kubectl("delete", "ensemble", "orders", "--wait=true");
         Await.until(
                 "the members to go",
-                Scenario.TIMEOUT,
                 () -> {
                     String pods =
                             story.kubectl(

@@ -67,7 +67,7 @@ class BucketBackupIT {
             story.applyYaml(WRONG);
             String rejected = rejected(story, bucket);
             assertTrue(rejected.contains("Failed"), rejected);
-            story.report().say("with a wrong key: " + rejected.strip().lines().toList().getLast());
+            story.say("with a wrong key: " + rejected.strip().lines().toList().getLast());
             story.assertHealthy(orders, 3, 1); // One restart: the leader that was killed.
 
             EnsembleView copy =
@@ -80,19 +80,15 @@ class BucketBackupIT {
                                                     bucket.endpoint(),
                                                     Bucket.SECRET,
                                                     backup.path("file").asText())));
-            story.report()
-                    .say(
-                            "another ensemble started from the backup in the bucket in "
-                                    + Report.seconds(story.awaitHealthy(copy, 3)));
+            story.say(
+                    "another ensemble started from the backup in the bucket in "
+                            + Report.seconds(story.awaitHealthy(copy, 3)));
             assertEquals(3, copy.voters());
             int held = backup.path("znodes").asInt();
             int now = copy.znodes();
             // Ephemerals of the old sessions were removed.
             assertTrue(now > held / 2 && now <= held, now + " znodes of " + held);
-            try (Clients clients = story.clients(copy)) {
-                clients.awaitProgress();
-                clients.finishAndCheck();
-            }
+            story.checkClients(copy);
             story.assertHealthy(copy, 3, 0);
         }
     }
@@ -109,15 +105,11 @@ class BucketBackupIT {
                   destination: {s3: {bucket: %s, prefix: meanwhile, endpoint: "%s", secretName: %s}}
                 """
                         .formatted(Bucket.NAME, bucket.endpoint(), Bucket.SECRET));
-        Await.until(
-                "the backup to run",
-                Scenario.TIMEOUT,
-                () -> phase(story).equals("Running") ? "" : phase(story));
+        Await.until("the backup to run", () -> phase(story).equals("Running") ? "" : phase(story));
         String leader = orders.leader();
         story.faults().kill(story.cluster(), leader);
         Await.until(
                 "the backup to be complete",
-                Scenario.TIMEOUT,
                 () -> {
                     String now = phase(story);
                     if (now.equals("Failed")) {
@@ -125,8 +117,8 @@ class BucketBackupIT {
                     }
                     return now.equals("Complete") ? "" : now;
                 });
-        Await.until(leader + " to be back", Scenario.TIMEOUT, () -> orders.missingForHealth(3));
-        story.report().say("a backup, while %s, which led, was killed: complete".formatted(leader));
+        Await.until(leader + " to be back", () -> orders.missingForHealth(3));
+        story.say("a backup, while %s, which led, was killed: complete".formatted(leader));
     }
 
     private static String phase(Scenario story) {
@@ -136,7 +128,7 @@ class BucketBackupIT {
     /// Returns the status of a backup that the plugin takes.
     private static JsonNode take(Scenario story, Bucket bucket) throws JsonProcessingException {
         String said = plugin(story, bucket, Bucket.SECRET);
-        story.report().say("kubectl ensemble backup:\n" + said);
+        story.say("kubectl ensemble backup:\n" + said);
         String name =
                 said.lines()
                         .filter(each -> each.startsWith("EnsembleBackup "))
@@ -174,17 +166,15 @@ class BucketBackupIT {
     private static void twoByTheSchedule(Scenario story) {
         Await.until(
                 "a backup of the schedule",
-                Scenario.TIMEOUT,
                 () -> complete(story).isEmpty() ? "none is complete" : "");
         String first = complete(story).getFirst();
         Await.until(
                 "a later backup in its place",
-                Scenario.TIMEOUT,
                 () -> {
                     List<String> now = complete(story);
                     return now.isEmpty() || now.contains(first) ? "there are " + now : "";
                 });
-        story.report().say("the schedule took a backup and replaced it by a later one");
+        story.say("the schedule took a backup and replaced it by a later one");
     }
 
     private static List<String> complete(Scenario story) {

@@ -75,7 +75,7 @@ class CertManagerIT {
             Duration took = ensemble.awaitTls("from plaintext");
             clients.awaitProgress();
             clients.finishAndCheck();
-            story.report().say("from plaintext to TLS in " + Report.seconds(took));
+            story.say("from plaintext to TLS in " + Report.seconds(took));
         }
         List<Secret> made = made(story);
         assertEquals(2, made.size(), "certificates that cert-manager made");
@@ -91,14 +91,14 @@ class CertManagerIT {
             assertEquals(uids, ensemble.uids(), "no member restarts");
             assertEquals(0, clients.failed(), "failed requests");
             clients.finishAndCheck();
-            story.report().say("renewed certificates are in use after " + Report.seconds(took));
+            story.say("renewed certificates are in use after " + Report.seconds(took));
         }
         story.assertHealthy(ensemble, 3, 0);
     }
 
     /// Returns the Secrets that cert-manager created for the ensemble.
     private static List<Secret> made(Scenario story) {
-        return story.client().secrets().inNamespace(story.namespace()).list().getItems().stream()
+        return story.list(Secret.class).stream()
                 .filter(each -> each.getMetadata().getName().startsWith("orders-tls-"))
                 .toList();
     }

@@ -10,6 +10,8 @@ import dev.ensemble.e2e.harness.Report;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
+import io.fabric8.kubernetes.api.model.Pod;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -51,7 +53,7 @@ class DamagedDiskIT {
             clients.finishAndCheck();
         }
         story.awaitHealthy(ensemble, MEMBERS);
-        story.report().say("all members have the digest " + ensemble.awaitSameDigest());
+        story.say("all members have the digest " + ensemble.awaitSameDigest());
     }
 
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients, Faults faults) {
@@ -68,7 +70,6 @@ class DamagedDiskIT {
                 // Kubelet removes a pod only after its containers have exited.
                 Await.until(
                         pod + " to be gone",
-                        Scenario.TIMEOUT,
                         () -> uid.equals(ensemble.uids().get(pod)) ? "it is there" : "");
                 story.cluster()
                         .runOnNode(
@@ -81,33 +82,30 @@ class DamagedDiskIT {
             }
         }
 
-        private String incarnation(String pod) {
-            return ensemble.memberStatus(pod).path("identity").path("incarnation").asText();
-        }
-
         private Duration wellAgain(String pod, String what) {
             Duration back = story.awaitHealthy(ensemble, MEMBERS);
             clients.awaitProgress();
-            story.report()
-                    .say("%s with %s: healthy after %s".formatted(pod, what, Report.seconds(back)));
+            story.say("%s with %s: healthy after %s".formatted(pod, what, Report.seconds(back)));
             return back;
         }
 
         /// An incomplete record at the end of the log looks like a write that a crash interrupted,
         /// so the member keeps its data.
         void tornTail(String pod) {
-            String incarnation = incarnation(pod);
+            String incarnation = ensemble.incarnation(pod);
             whileDown(pod, LAST_SEGMENT + " printf 'ENSBgarbage' >> $f");
             wellAgain(pod, "an incomplete record at the end of its log");
-            assertEquals(incarnation, incarnation(pod), "an incomplete record is not a loss");
+            assertEquals(
+                    incarnation, ensemble.incarnation(pod), "an incomplete record is not a loss");
         }
 
         /// The member fetches the lost data from the leader. It still remembers its promises.
         void lost(String pod, String what, String command) {
-            String incarnation = incarnation(pod);
+            String incarnation = ensemble.incarnation(pod);
             whileDown(pod, command);
             wellAgain(pod, what);
-            assertEquals(incarnation, incarnation(pod), "the member keeps its incarnation");
+            assertEquals(
+                    incarnation, ensemble.incarnation(pod), "the member keeps its incarnation");
         }
 
         /// A member with the identity file of another one must not start, and must not disturb the
@@ -120,13 +118,9 @@ class DamagedDiskIT {
                             .formatted(faults.directory(other)));
             Await.until(
                     pod + " to be refused",
-                    Scenario.TIMEOUT,
                     () -> {
                         var statuses =
-                                story.client()
-                                        .pods()
-                                        .inNamespace(story.namespace())
-                                        .withName(pod)
+                                story.object(Pod.class, pod)
                                         .require()
                                         .getStatus()
                                         .getContainerStatuses();
@@ -135,7 +129,7 @@ class DamagedDiskIT {
                                 : "no failed start yet";
                     });
             clients.awaitProgress();
-            story.report().say(pod + " with the disk of " + other + " does not start");
+            story.say(pod + " with the disk of " + other + " does not start");
             whileDown(pod, "cat $D/../kept > $D/identity; rm $D/../kept");
             wellAgain(pod, "its own disk again");
         }

@@ -11,8 +11,6 @@ import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
-import io.fabric8.kubernetes.client.dsl.NonNamespaceOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -31,8 +29,7 @@ class DayTwoIT {
     @Test
     void ensembleScalesHibernatesAndIsRecovered(Scenario story) {
         EnsembleView ensemble = story.orders(1);
-        story.report()
-                .say("from apply to Ready: " + Report.seconds(story.awaitHealthy(ensemble, 1)));
+        story.say("from apply to Ready: " + Report.seconds(story.awaitHealthy(ensemble, 1)));
         var steps = new Steps(story, ensemble);
         try (Clients clients = story.clients(ensemble)) {
             for (int replicas : List.of(3, 5, 1, 3)) {
@@ -42,10 +39,7 @@ class DayTwoIT {
         }
         steps.sleepAndWake();
         steps.loseMajorityAndRecover();
-        try (Clients others = story.clients(ensemble)) {
-            others.awaitProgress();
-            others.finishAndCheck();
-        }
+        story.checkClients(ensemble);
         story.assertHealthy(ensemble, 3, 0);
     }
 
@@ -56,23 +50,16 @@ class DayTwoIT {
             Duration took = story.awaitHealthy(ensemble, replicas);
             clients.awaitProgress();
             assertEquals(replicas, ensemble.voters(), "voters of the committed configuration");
-            story.report()
-                    .say(
-                            "to %d members in %s, %d requests failed meanwhile"
-                                    .formatted(
-                                            replicas,
-                                            Report.seconds(took),
-                                            clients.failed() - failed));
+            story.say(
+                    "to %d members in %s, %d requests failed meanwhile"
+                            .formatted(replicas, Report.seconds(took), clients.failed() - failed));
         }
 
         void sleepAndWake() {
             int before = ensemble.znodes();
             ensemble.setSpecField("storage", "{\"retention\": {\"whenDeleted\": \"Delete\"}}");
             ensemble.setSpecField("hibernate", "true");
-            Await.until(
-                    "all members to end",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.pods().isEmpty() ? "" : ensemble.uids().keySet() + " are there");
+            ensemble.awaitNoPods();
             // The data's lifetime is tied to the Ensemble, so it must survive the StatefulSet.
             story.kubectl("delete", "sts", ensemble.name());
             ensemble.setSpecField("storage", "{\"retention\": {\"whenDeleted\": \"Retain\"}}");
@@ -80,7 +67,7 @@ class DayTwoIT {
             Duration took = story.awaitHealthy(ensemble, 3);
             int after = ensemble.znodes();
             assertEquals(before, after, "znodes before and after");
-            story.report().say("resumed in " + Report.seconds(took));
+            story.say("resumed in " + Report.seconds(took));
         }
 
         /// Two of three members lose their volumes. The operator must wait for an approval, then
@@ -93,11 +80,8 @@ class DayTwoIT {
             for (int ordinal = 1; ordinal < 3; ordinal++) {
                 assertEquals(1, faults.loseVolume(ensemble.name() + "-" + ordinal), "claims of it");
             }
-            Await.until(
-                    "the loss in the status",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.missing("RecoveryRequired"));
-            story.report().say("a majority has lost its volumes, and RecoveryRequired says so");
+            Await.until("the loss in the status", () -> ensemble.missing("RecoveryRequired"));
+            story.say("a majority has lost its volumes, and RecoveryRequired says so");
             story.applyYaml(
                     """
                     apiVersion: ensemble.dev/v1alpha1
@@ -106,32 +90,29 @@ class DayTwoIT {
                     spec: {ensemble: %s}
                     """
                             .formatted(ensemble.name()));
-            Await.until(
-                    "a plan",
-                    Scenario.TIMEOUT,
-                    () ->
-                            recovery("status", "phase").equals("Planned")
-                                    ? ""
-                                    : recovery("status", "message"));
+            awaitPhase("Planned");
             assertEquals(survivor, recovery("status", "survivor", "member"));
             assertEquals(
                     uids.get(survivor),
                     ensemble.uid(survivor),
                     "a plan without approval changes nothing");
-            story.report().say("plan: " + recovery("status", "message"));
-            Await.until("an approved plan", Scenario.TIMEOUT, this::approve);
+            story.say("plan: " + recovery("status", "message"));
+            Await.until("an approved plan", this::approve);
             Duration took = story.awaitHealthy(ensemble, 3);
-            Await.until(
-                    "the end of the recovery",
-                    Scenario.TIMEOUT,
-                    () ->
-                            recovery("status", "phase").equals("Recovered")
-                                    ? ""
-                                    : recovery("status", "message"));
+            awaitPhase("Recovered");
             int after = ensemble.znodes();
             assertEquals(before, after, "znodes before and after");
             assertEquals(3, ensemble.voters(), "voters after the recovery");
-            story.report().say("recovered in " + Report.seconds(took));
+            story.say("recovered in " + Report.seconds(took));
+        }
+
+        private void awaitPhase(String phase) {
+            Await.until(
+                    "the recovery to be " + phase,
+                    () ->
+                            recovery("status", "phase").equals(phase)
+                                    ? ""
+                                    : recovery("status", "message"));
         }
 
         /// Approves the current plan. The plan changes when members report new facts, so this is
@@ -141,26 +122,22 @@ class DayTwoIT {
                 return "";
             }
             String plan = recovery("status", "plan");
-            recoveries()
-                    .withName("after-the-fire")
+            resource()
                     .patch(
                             PatchContext.of(PatchType.JSON_MERGE),
                             "{\"spec\":{\"approvedPlan\":\"%s\"}}".formatted(plan));
             return "approved: " + plan;
         }
 
-        private NonNamespaceOperation<
-                        GenericKubernetesResource,
-                        GenericKubernetesResourceList,
-                        Resource<GenericKubernetesResource>>
-                recoveries() {
+        private Resource<GenericKubernetesResource> resource() {
             return story.client()
                     .genericKubernetesResources("ensemble.dev/v1alpha1", "EnsembleRecovery")
-                    .inNamespace(story.namespace());
+                    .inNamespace(story.namespace())
+                    .withName("after-the-fire");
         }
 
         private String recovery(Object... path) {
-            Object there = recoveries().withName("after-the-fire").require().get(path);
+            Object there = resource().require().get(path);
             return there == null ? "nothing yet" : there.toString();
         }
     }

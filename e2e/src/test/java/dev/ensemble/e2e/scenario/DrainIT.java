@@ -11,8 +11,6 @@ import dev.ensemble.e2e.harness.Report;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
-import io.fabric8.kubernetes.api.model.Pod;
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -20,11 +18,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 
 /// Nodes are drained under load, first one after the other, then all at once.
 @Tag("long")
@@ -36,7 +32,7 @@ class DrainIT {
     @Test
     void drainTakesOneMemberAtATime(Scenario story) {
         assumeTrue(
-                story.client().nodes().list().getItems().size() >= MEMBERS,
+                story.nodeNames().size() >= MEMBERS,
                 "skipped: the cluster has fewer than three nodes");
         EnsembleView ensemble =
                 story.apply(
@@ -51,7 +47,7 @@ class DrainIT {
         story.awaitHealthy(ensemble, MEMBERS);
         try (Clients clients = story.clients(ensemble)) {
             var steps = new Steps(story, ensemble, clients, story.faults());
-            for (String node : List.copyOf(steps.nodes().keySet())) {
+            for (String node : List.copyOf(ensemble.podsByNode().keySet())) {
                 steps.drain(node);
             }
             steps.drainAll();
@@ -61,19 +57,10 @@ class DrainIT {
     }
 
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients, Faults faults) {
-        /// Returns the member on each node.
-        Map<String, String> nodes() {
-            var nodes = new TreeMap<String, String>();
-            ensemble.pods().stream()
-                    .sorted(Comparator.comparing((Pod pod) -> pod.getMetadata().getName()))
-                    .forEach(pod ->
-                            nodes.put(pod.getSpec().getNodeName(), pod.getMetadata().getName()));
-            return nodes;
-        }
 
         /// Drains a node and makes it schedulable again.
         void drain(String node) {
-            String pod = Objects.requireNonNull(nodes().get(node));
+            String pod = Objects.requireNonNull(ensemble.podsByNode().get(node));
             String uid = ensemble.uid(pod);
             try {
                 story.kubectl(
@@ -86,25 +73,17 @@ class DrainIT {
             } finally {
                 faults.cordon(node, false);
             }
-            Duration back =
-                    Await.until(
-                            "the ensemble to be healthy after the drain of " + node,
-                            Scenario.TIMEOUT,
-                            () ->
-                                    uid.equals(ensemble.uids().get(pod))
-                                            ? pod + " was not replaced yet"
-                                            : ensemble.missingForHealth(MEMBERS));
+            Duration back = ensemble.awaitSuccessor(pod, uid, MEMBERS);
             clients.awaitProgress();
-            story.report()
-                    .say(
-                            "%s drained of %s: healthy %s after it was schedulable again"
-                                    .formatted(node, pod, Report.seconds(back)));
+            story.say(
+                    "%s drained of %s: healthy %s after it was schedulable again"
+                            .formatted(node, pod, Report.seconds(back)));
         }
 
         /// Evicts all members at once. The disruption budget allows one eviction, and the next only
         /// when that member is back.
         void drainAll() {
-            Map<String, String> nodes = nodes();
+            Map<String, String> nodes = ensemble.podsByNode();
             Map<String, String> before = ensemble.uids();
             nodes.keySet().forEach(node -> faults.cordon(node, true));
             List<String> gone = new ArrayList<>();
@@ -113,7 +92,6 @@ class DrainIT {
                     int so = gone.size();
                     Await.until(
                             "the budget to allow an eviction",
-                            Scenario.TIMEOUT,
                             () -> {
                                 nodes.values().stream()
                                         .filter(pod -> !gone.contains(pod))
@@ -140,7 +118,6 @@ class DrainIT {
                     });
                     Await.until(
                             last + " to be back",
-                            Scenario.TIMEOUT,
                             () ->
                                     back(before, last)
                                             ? ensemble.missingForHealth(MEMBERS)
@@ -150,8 +127,7 @@ class DrainIT {
                 nodes.keySet().forEach(node -> faults.cordon(node, false));
             }
             clients.awaitProgress();
-            story.report()
-                    .say("all nodes drained at once: one member was evicted at a time, " + gone);
+            story.say("all nodes drained at once: one member was evicted at a time, " + gone);
         }
 
         private boolean back(Map<String, String> before, String pod) {

@@ -13,6 +13,7 @@ import dev.ensemble.e2e.harness.EnsembleView;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.utils.Serialization;
 
@@ -88,7 +89,7 @@ class DriftIT {
     /// Returns the generation of the StatefulSet once the operator has nothing more to do.
     private static long applyAndCheck(Scenario story, long seed, List<Integer> parts)
             throws JsonProcessingException {
-        story.report().say("seed %d, parts %s".formatted(seed, parts));
+        story.say("seed %d, parts %s".formatted(seed, parts));
         awaitSettled(
                 story.apply(
                         "orders",
@@ -123,12 +124,7 @@ class DriftIT {
     }
 
     private static StatefulSet statefulSet(Scenario story) {
-        return story.client()
-                .apps()
-                .statefulSets()
-                .inNamespace(story.namespace())
-                .withName("orders")
-                .require();
+        return story.object(StatefulSet.class, "orders").require();
     }
 
     @Test
@@ -142,11 +138,9 @@ class DriftIT {
                 "orders-client",
                 "-p",
                 "{\"spec\": {\"selector\": {\"extra\": \"1\"}}}");
-        var service =
-                story.client().services().inNamespace(story.namespace()).withName("orders-client");
+        var service = story.object(Service.class, "orders-client");
         Await.until(
                 "the selector of the spec",
-                Scenario.TIMEOUT,
                 () ->
                         service.require().getSpec().getSelector().containsKey("extra")
                                 ? "it has the extra label"

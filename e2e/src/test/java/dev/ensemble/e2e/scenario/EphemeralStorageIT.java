@@ -3,7 +3,6 @@ package dev.ensemble.e2e.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.ensemble.e2e.harness.Await;
-import dev.ensemble.e2e.harness.Clients;
 import dev.ensemble.e2e.harness.EnsembleView;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
@@ -36,14 +35,10 @@ class EphemeralStorageIT {
         story.faults().delete("orders-0");
         Await.until(
                 "a new pod",
-                Scenario.TIMEOUT,
                 () -> uid.equals(ensemble.uids().getOrDefault("orders-0", uid)) ? "not yet" : "");
         story.awaitHealthy(ensemble, 1);
 
         String external = ensemble.status().path("endpoints").path("external").asText();
-        try (Clients clients = story.clients(external, Clients.Options.PLAIN)) {
-            clients.awaitProgress();
-            clients.finishAndCheck();
-        }
+        story.checkClients(external);
     }
 }

@@ -76,12 +76,7 @@ class FaultyApiServerIT {
     /// Returns the uids of the PVCs by name.
     private static Map<String, String> pvcs(Scenario story) {
         Map<String, String> pvcs = new TreeMap<>();
-        for (PersistentVolumeClaim pvc :
-                story.client()
-                        .persistentVolumeClaims()
-                        .inNamespace(story.namespace())
-                        .list()
-                        .getItems()) {
+        for (PersistentVolumeClaim pvc : story.list(PersistentVolumeClaim.class)) {
             pvcs.put(pvc.getMetadata().getName(), pvc.getMetadata().getUid());
         }
         return pvcs;
@@ -108,14 +103,13 @@ class FaultyApiServerIT {
                             .sorted()
                             .toList();
             assertEquals(before.keySet().stream().sorted().toList(), born, how);
-            story.report()
-                    .say(
-                            "%s: 3 to 5 in %s, to 3 in %s, all restarted in %s"
-                                    .formatted(
-                                            how,
-                                            Report.seconds(up),
-                                            Report.seconds(down),
-                                            Report.seconds(roll)));
+            story.say(
+                    "%s: 3 to 5 in %s, to 3 in %s, all restarted in %s"
+                            .formatted(
+                                    how,
+                                    Report.seconds(up),
+                                    Report.seconds(down),
+                                    Report.seconds(roll)));
         }
 
         private Duration scale(int members) {
@@ -124,12 +118,7 @@ class FaultyApiServerIT {
                     Await.until(
                             members + " members",
                             LONG,
-                            () -> {
-                                String missing = ensemble.missing("Ready");
-                                return missing.isEmpty()
-                                        ? ensemble.missingForHealth(members)
-                                        : missing;
-                            });
+                            () -> ensemble.missingForReadiness(members));
             clients.awaitProgress();
             assertEquals(members, ensemble.voters(), "voters");
             return took;

@@ -8,6 +8,8 @@ import dev.ensemble.e2e.harness.Report;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
+import io.fabric8.kubernetes.api.model.Pod;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -22,7 +24,6 @@ import java.util.List;
 @ExtendWith(ScenarioExtension.class)
 @Isolated
 class FormationIT {
-    private static final Duration A_WHILE = Duration.ofSeconds(20);
 
     @Test
     void ensemblesFormDespiteObstacles(Scenario story) {
@@ -34,16 +35,10 @@ class FormationIT {
     }
 
     private record Steps(Scenario story) {
-        private static final String SPEC =
-                "{replicas: 3, config: {heartbeatTimeoutMillis: \"2000\"}, update:"
-                        + " {minReadySeconds: 2}}";
 
         /// Two of three members must not form an ensemble.
         void oneNodeTooFew() {
-            List<String> nodes =
-                    story.client().nodes().list().getItems().stream()
-                            .map(node -> node.getMetadata().getName())
-                            .toList();
+            List<String> nodes = story.nodeNames();
             EnsembleView ensemble;
             story.faults().cordon(nodes.getLast(), true);
             try {
@@ -57,43 +52,28 @@ class FormationIT {
                                 """);
                 Await.until(
                         "two members to run, and one to wait",
-                        Scenario.TIMEOUT,
                         () -> {
                             long running =
-                                    ensemble.pods().stream()
-                                            .filter(pod ->
-                                                    "Running".equals(pod.getStatus().getPhase()))
-                                            .count();
+                                    ensemble.pods().stream().filter(Steps::isRunning).count();
                             return running == nodes.size() - 1
                                     ? ensemble.missingReason("Unschedulable")
                                     : running + " run";
                         });
-                for (long i = 0; i < A_WHILE.toSeconds(); i++) {
-                    Await.sleep(Duration.ofSeconds(1));
+                Await.staysTrue(() -> {
                     assertEquals("", ensemble.leader(), "no leader with two of three members");
                     assertEquals("", ensemble.status().path("bootstrapped").asText(), "formed");
-                }
+                });
             } finally {
                 story.faults().cordon(nodes.getLast(), false);
             }
             Duration took = story.awaitHealthy(ensemble, 3);
-            story.report()
-                    .say(
-                            "two of three did not form; with the third %s"
-                                    .formatted(Report.seconds(took)));
-            goodbye(ensemble);
+            story.say(
+                    "two of three did not form; with the third %s".formatted(Report.seconds(took)));
+            story.delete(ensemble);
         }
 
-        private void goodbye(EnsembleView ensemble) {
-            story.kubectl("delete", "ens", ensemble.name(), "--wait=false");
-            gone(ensemble);
-        }
-
-        private void gone(EnsembleView ensemble) {
-            Await.until(
-                    ensemble.name() + " gone",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.pods().isEmpty() ? "" : ensemble.uids().keySet() + " are there");
+        private static boolean isRunning(Pod pod) {
+            return "Running".equals(pod.getStatus().getPhase());
         }
 
         /// No name resolves while the ensemble is created.
@@ -110,36 +90,29 @@ class FormationIT {
                             ? List.of()
                             : slice.get().getEndpoints().getFirst().getAddresses();
             if (addresses.isEmpty()) {
-                story.report().say("cluster DNS is no endpoint slice: that part is left out");
+                story.say("cluster DNS is no endpoint slice: that part is left out");
                 return;
             }
             EnsembleView ensemble;
             answerFrom("10.77.0.250");
             try {
-                ensemble = story.apply("nameless", SPEC);
+                ensemble = story.apply("nameless", 3);
                 Await.until(
                         "three members to run",
-                        Scenario.TIMEOUT,
                         () ->
                                 ensemble.pods().size() == 3
                                                 && ensemble.pods().stream()
-                                                        .allMatch(pod ->
-                                                                "Running"
-                                                                        .equals(
-                                                                                pod.getStatus()
-                                                                                        .getPhase()))
+                                                        .allMatch(Steps::isRunning)
                                         ? ""
                                         : "not yet");
-                for (long i = 0; i < A_WHILE.toSeconds(); i++) {
-                    Await.sleep(Duration.ofSeconds(1));
-                    assertEquals("", ensemble.leader(), "no leader without name resolution");
-                }
+                Await.staysTrue(() ->
+                        assertEquals("", ensemble.leader(), "no leader without name resolution"));
             } finally {
                 answerFrom(addresses.getFirst());
             }
             Duration took = story.awaitHealthy(ensemble, 3);
-            story.report().say("without DNS none formed; with it " + Report.seconds(took));
-            goodbye(ensemble);
+            story.say("without DNS none formed; with it " + Report.seconds(took));
+            story.delete(ensemble);
         }
 
         private void answerFrom(String address) {
@@ -164,20 +137,18 @@ class FormationIT {
                             jvm: {options: ["-XX:NoSuchOption"]}
                             config: {heartbeatTimeoutMillis: "2000"}
                             """);
-            Await.until(
-                    "crash loops", Scenario.TIMEOUT, () -> ensemble.missingReason("CrashLooping"));
+            Await.until("crash loops", () -> ensemble.missingReason("CrashLooping"));
             ensemble.setSpecField("hibernate", "true");
-            gone(ensemble);
+            ensemble.awaitNoPods();
             ensemble.setSpecField("hibernate", "false");
-            Await.until(
-                    "crash loops", Scenario.TIMEOUT, () -> ensemble.missingReason("CrashLooping"));
+            Await.until("crash loops", () -> ensemble.missingReason("CrashLooping"));
             ensemble.setSpecField("hibernate", "true");
-            gone(ensemble);
+            ensemble.awaitNoPods();
             ensemble.setSpecField("jvm", "{\"options\":null}");
             ensemble.setSpecField("hibernate", "false");
             Duration took = story.awaitHealthy(ensemble, 3);
-            story.report().say("crash-looping, asleep, corrected, awake: " + Report.seconds(took));
-            goodbye(ensemble);
+            story.say("crash-looping, asleep, corrected, awake: " + Report.seconds(took));
+            story.delete(ensemble);
         }
 
         void five() {
@@ -186,7 +157,7 @@ class FormationIT {
                             "five", "{replicas: 5, config: {heartbeatTimeoutMillis: \"2000\"}}");
             Duration took = story.awaitHealthy(ensemble, 5);
             assertEquals(5, ensemble.voters());
-            story.report().say("five from the start: " + Report.seconds(took));
+            story.say("five from the start: " + Report.seconds(took));
         }
     }
 }

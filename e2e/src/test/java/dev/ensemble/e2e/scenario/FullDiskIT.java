@@ -97,10 +97,7 @@ class FullDiskIT {
 
         private void sleep() {
             ensemble.setSpecField("hibernate", "true");
-            Await.until(
-                    "all members to stop",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.pods().isEmpty() ? "" : ensemble.uids().keySet() + " run");
+            ensemble.awaitNoPods();
         }
 
         private Duration wake() {
@@ -112,45 +109,30 @@ class FullDiskIT {
             sleep();
             disks.values().forEach(disk -> on(disk, OWN_FILE_SYSTEM));
             wake();
-            story.report().say("each member has a file system of its own");
+            story.say("each member has a file system of its own");
         }
 
         /// A member with a full disk pauses, and the ensemble continues. When the volume has grown,
         /// the member catches up.
         void oneRunsFull(Clients clients) {
-            String leader = ensemble.leader();
-            String full =
-                    disks.keySet().stream()
-                            .filter(pod -> !pod.equals(leader))
-                            .findFirst()
-                            .orElseThrow();
+            String full = ensemble.followers().getFirst();
             Map<String, String> before = ensemble.uids();
             on(Objects.requireNonNull(disks.get(full)), FILL);
-            Await.until(
-                    full + " to pause",
-                    Scenario.TIMEOUT,
-                    () -> warns(full, "is paused until then"));
+            Await.until(full + " to pause", () -> warns(full, "is paused until then"));
             clients.awaitProgress();
-            Await.until(
+            Await.untilContains(
                     "the warning in the status",
-                    Scenario.TIMEOUT,
-                    () ->
-                            ensemble.status()
-                                            .path("members")
-                                            .toString()
-                                            .contains("the disk is nearly full")
-                                    ? ""
-                                    : ensemble.status().path("members").toString());
+                    "the disk is nearly full",
+                    () -> ensemble.status().path("members").toString());
             clients.awaitProgress();
             grow("2Gi");
             disks.values().forEach(disk -> on(disk, "rm \"$F/not-there-yet\""));
             Duration took = story.awaitHealthy(ensemble, MEMBERS);
             clients.awaitProgress();
             assertEquals(before, ensemble.uids(), "no member restarts");
-            story.report()
-                    .say(
-                            "%s paused with a full disk; healthy %s after its volume grew"
-                                    .formatted(full, Report.seconds(took)));
+            story.say(
+                    "%s paused with a full disk; healthy %s after its volume grew"
+                            .formatted(full, Report.seconds(took)));
         }
 
         /// With all disks full, writes that need space are rejected and reads continue.
@@ -159,22 +141,20 @@ class FullDiskIT {
             disks.values().forEach(disk -> on(disk, FILL));
             Await.until(
                     "the leader to report no quorum with free space",
-                    Scenario.TIMEOUT,
                     () -> warns(ensemble.leader(), "no quorum has space"));
             String rejected = create("/meanwhile");
             assertTrue(rejected.contains("Quota has exceeded"), rejected);
             String read = story.plugin("cli", ensemble.name(), "get", "/before");
             assertTrue(read.contains("here"), read);
-            story.report().say("with all disks full a create is refused, and a read is answered");
+            story.say("with all disks full a create is refused, and a read is answered");
             sleep();
             grow("3Gi");
             disks.values().forEach(disk -> on(disk, "rm \"$F/fill\""));
             Duration took = wake();
             assertEquals("", create("/after"));
-            story.report()
-                    .say(
-                            "the volumes grew during the hibernation; healthy after "
-                                    + Report.seconds(took));
+            story.say(
+                    "the volumes grew during the hibernation; healthy after "
+                            + Report.seconds(took));
         }
 
         /// Returns why a znode cannot be created; empty if it was created.
@@ -196,13 +176,7 @@ class FullDiskIT {
         private void grow(String size) {
             ensemble.setSpecField("storage", "{\"log\":{\"size\":\"%s\"}}".formatted(size));
             List<Quantity> wanted = Collections.nCopies(MEMBERS, new Quantity(size));
-            Await.until(
-                    "volumes of " + size,
-                    Scenario.TIMEOUT,
-                    () -> {
-                        List<Quantity> sizes = story.volumeSizes();
-                        return sizes.equals(wanted) ? "" : sizes.toString();
-                    });
+            story.awaitVolumeSizes(wanted, Scenario.TIMEOUT);
         }
     }
 }

@@ -51,30 +51,27 @@ class InstallationIT {
                         update: {minReadySeconds: 2}
                         """
                                 .formatted(MEMBERS));
-        story.report()
-                .say(
-                        "from apply to Ready: "
-                                + Report.seconds(story.awaitHealthy(ensemble, MEMBERS)));
+        story.say("from apply to Ready: " + Report.seconds(story.awaitHealthy(ensemble, MEMBERS)));
         columnsTellTheTruth(story, ensemble);
         idleMinute(story, ensemble);
         try (Clients clients = story.clients(ensemble);
                 var diary = new PodHistory(story.client(), story.namespace(), NAME)) {
             var steps = new Steps(story, ensemble, clients);
             steps.deletePod(ensemble.leader());
-            steps.loseVolume(steps.follower());
+            steps.loseVolume(ensemble.followers().getFirst());
             steps.rollingRestart(diary);
             columnsTellTheTruth(story, ensemble);
             steps.memory();
             steps.withoutOperator();
             clients.finishAndCheck();
         }
-        story.report().say("all members have the digest " + ensemble.awaitSameDigest());
+        story.say("all members have the digest " + ensemble.awaitSameDigest());
     }
 
     /// Compares `kubectl get ens` with the status that members report.
     private static void columnsTellTheTruth(Scenario story, EnsembleView ensemble) {
         Map<String, String> columns = ensemble.columns();
-        story.report().say("kubectl get ens: " + columns);
+        story.say("kubectl get ens: " + columns);
         assertEquals(
                 List.of("NAME", "READY", "LEADER", "QUORUM", "CANLOSE", "VERSION", "PHASE", "AGE"),
                 List.copyOf(columns.keySet()));
@@ -117,10 +114,9 @@ class InstallationIT {
             }
             before = now;
         }
-        story.report()
-                .say(
-                        "API writes in an idle minute, whole cluster: "
-                                + ApiWrites.now(story.client()).since(writes).text());
+        story.say(
+                "API writes in an idle minute, whole cluster: "
+                        + ApiWrites.now(story.client()).since(writes).text());
     }
 
     private static ResourceVersions versions(Scenario story) {
@@ -129,61 +125,33 @@ class InstallationIT {
 
     /// All steps run under load.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
-        String follower() {
-            String leader = ensemble.leader();
-            return ensemble.uids().keySet().stream()
-                    .filter(pod -> !pod.equals(leader))
-                    .findFirst()
-                    .orElseThrow();
-        }
 
         void deletePod(String pod) {
             String role = pod.equals(ensemble.leader()) ? "the leader" : "a follower";
             long failed = clients.failed();
             String uid = ensemble.uid(pod);
             story.faults().delete(pod);
-            Duration back = awaitSuccessor(pod, uid);
+            Duration back = ensemble.awaitSuccessor(pod, uid, MEMBERS);
             clients.awaitProgress();
-            story.report()
-                    .say(
-                            "%s deleted, %s: all in sync again after %s, %d requests failed meanwhile"
-                                    .formatted(
-                                            pod,
-                                            role,
-                                            Report.seconds(back),
-                                            clients.failed() - failed));
-        }
-
-        private Duration awaitSuccessor(String pod, String uid) {
-            return Await.until(
-                    "the ensemble to be healthy after the end of " + pod,
-                    Scenario.TIMEOUT,
-                    () ->
-                            uid.equals(ensemble.uids().get(pod))
-                                    ? pod + " was not replaced yet"
-                                    : ensemble.missingForHealth(MEMBERS));
+            story.say(
+                    "%s deleted, %s: all in sync again after %s, %d requests failed meanwhile"
+                            .formatted(pod, role, Report.seconds(back), clients.failed() - failed));
         }
 
         void loseVolume(String pod) {
-            String incarnation = incarnation(pod);
+            String incarnation = ensemble.incarnation(pod);
             long failed = clients.failed();
             String uid = ensemble.uid(pod);
             assertEquals(1, story.faults().loseVolume(pod), "claims of " + pod);
-            Duration back = awaitSuccessor(pod, uid);
+            Duration back = ensemble.awaitSuccessor(pod, uid, MEMBERS);
             clients.awaitProgress();
             assertNotEquals(
                     incarnation,
-                    incarnation(pod),
+                    ensemble.incarnation(pod),
                     "a member that lost its disk is another incarnation");
-            story.report()
-                    .say(
-                            "%s lost its volume: all in sync again after %s, %d requests failed meanwhile"
-                                    .formatted(
-                                            pod, Report.seconds(back), clients.failed() - failed));
-        }
-
-        private String incarnation(String pod) {
-            return ensemble.memberStatus(pod).path("identity").path("incarnation").asText();
+            story.say(
+                    "%s lost its volume: all in sync again after %s, %d requests failed meanwhile"
+                            .formatted(pod, Report.seconds(back), clients.failed() - failed));
         }
 
         void rollingRestart(PodHistory diary) {
@@ -202,10 +170,9 @@ class InstallationIT {
                     leader, order.getLast(), "the leader is restarted last, and it was " + order);
             long lost = clients.failed() - failed;
             long ended = clients.disconnects() - closed;
-            story.report()
-                    .say(
-                            "rolling restart in %s, in the order %s, %d connections ended and %d requests failed meanwhile"
-                                    .formatted(Report.seconds(took), order, ended, lost));
+            story.say(
+                    "rolling restart in %s, in the order %s, %d connections ended and %d requests failed meanwhile"
+                            .formatted(Report.seconds(took), order, ended, lost));
             // Each client has one pending request at a time, so each closed connection explains at
             // most one failed request.
             assertTrue(lost <= ended, () -> lost + " failed requests, " + ended + " ends");
@@ -215,35 +182,31 @@ class InstallationIT {
         }
 
         void memory() {
-            story.report()
-                    .say(
-                            "memory of the members, MB: "
-                                    + Memory.megabytes(story.client(), story.namespace()));
-            story.report()
-                    .say(
-                            "memory of the operator, MB: "
-                                    + Memory.megabytes(story.client(), Operator.NAMESPACE));
+            story.say(
+                    "memory of the members, MB: "
+                            + Memory.megabytes(story.client(), story.namespace()));
+            story.say(
+                    "memory of the operator, MB: "
+                            + Memory.megabytes(story.client(), Operator.NAMESPACE));
         }
 
         /// Members need no operator to run: a deleted pod must come back without it.
         void withoutOperator() {
-            String pod = follower();
+            String pod = ensemble.followers().getFirst();
             story.operator().uninstall();
             String uid = ensemble.uid(pod);
             story.faults().delete(pod);
             Duration back =
                     Await.until(
                             "the members without operator",
-                            Scenario.TIMEOUT,
                             () ->
                                     uid.equals(ensemble.uids().get(pod))
                                             ? pod + " was not replaced yet"
                                             : missingWithoutOperator());
             clients.awaitProgress();
-            story.report()
-                    .say(
-                            "operator deleted, then %s: all in sync again after %s"
-                                    .formatted(pod, Report.seconds(back)));
+            story.say(
+                    "operator deleted, then %s: all in sync again after %s"
+                            .formatted(pod, Report.seconds(back)));
         }
 
         private String missingWithoutOperator() {

@@ -44,7 +44,7 @@ class InterruptedRolloutIT {
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
         void leaderFails() {
             Map<String, String> before = ensemble.requestRestart();
-            oneIsNew(before);
+            ensemble.awaitFirstRestart(before);
             String leader = ensemble.leader();
             story.faults().deleteAtOnce(leader);
             rolled("the leader failed in the middle", before);
@@ -61,9 +61,8 @@ class InterruptedRolloutIT {
         /// wait until the Lease expires.
         void operatorFails() {
             Map<String, String> before = ensemble.requestRestart();
-            oneIsNew(before);
-            List<Pod> operators =
-                    story.client().pods().inNamespace(Operator.NAMESPACE).list().getItems();
+            ensemble.awaitFirstRestart(before);
+            List<Pod> operators = story.operator().pods();
             var holder =
                     story.client()
                             .leases()
@@ -116,7 +115,7 @@ class InterruptedRolloutIT {
                 if (!ensemble.uids().equals(before)) {
                     throw new AssertionError("the webhook did not refuse everything");
                 }
-                story.report().say("while the API server refuses: " + ensemble.missing("Ready"));
+                story.say("while the API server refuses: " + ensemble.missing("Ready"));
             } finally {
                 story.client()
                         .admissionRegistration()
@@ -128,23 +127,12 @@ class InterruptedRolloutIT {
             rolled("the API server failed for half a minute", before);
         }
 
-        private void oneIsNew(Map<String, String> before) {
-            Await.until(
-                    "one to be restarted",
-                    Scenario.TIMEOUT,
-                    () ->
-                            ensemble.unchangedPods(before).size() < MEMBERS
-                                    ? ""
-                                    : "all were not restarted yet");
-        }
-
         private void rolled(String what, Map<String, String> before) {
             Duration took =
                     ensemble.awaitRollout(
                             "all members restarted although " + what, before, MEMBERS);
             clients.awaitProgress();
-            story.report()
-                    .say("rolling restart although %s: %s".formatted(what, Report.seconds(took)));
+            story.say("rolling restart although %s: %s".formatted(what, Report.seconds(took)));
         }
     }
 }

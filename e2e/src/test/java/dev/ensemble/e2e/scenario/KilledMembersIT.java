@@ -35,7 +35,7 @@ class KilledMembersIT {
         story.awaitHealthy(ensemble, MEMBERS);
         try (Clients clients = story.clients(ensemble, Clients.Options.LONG_SESSIONS)) {
             var steps = new Steps(story, ensemble, clients, story.faults());
-            steps.kill("a follower", List.of(steps.followers().getFirst()));
+            steps.kill("a follower", List.of(ensemble.followers().getFirst()));
             steps.kill("the leader", List.of(ensemble.leader()));
             steps.kill("all of them", List.copyOf(ensemble.uids().keySet()));
             steps.delete("two, the leader among them", steps.leaderAndAnother(), true);
@@ -48,13 +48,9 @@ class KilledMembersIT {
     }
 
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients, Faults faults) {
-        List<String> followers() {
-            String leader = ensemble.leader();
-            return ensemble.uids().keySet().stream().filter(pod -> !pod.equals(leader)).toList();
-        }
 
         List<String> leaderAndAnother() {
-            return List.of(ensemble.leader(), followers().getFirst());
+            return List.of(ensemble.leader(), ensemble.followers().getFirst());
         }
 
         void kill(String whom, List<String> pods) {
@@ -63,7 +59,6 @@ class KilledMembersIT {
             Duration back =
                     Await.until(
                             whom + " killed, all well again",
-                            Scenario.TIMEOUT,
                             () -> {
                                 Map<String, Integer> now = starts(ensemble.pods());
                                 for (String pod : pods) {
@@ -74,8 +69,7 @@ class KilledMembersIT {
                                 return ensemble.missingForHealth(MEMBERS);
                             });
             clients.awaitProgress();
-            story.report()
-                    .say("kill -9 of %s: healthy after %s".formatted(whom, Report.seconds(back)));
+            story.say("kill -9 of %s: healthy after %s".formatted(whom, Report.seconds(back)));
         }
 
         private static Map<String, Integer> starts(List<Pod> pods) {
@@ -99,7 +93,6 @@ class KilledMembersIT {
             Duration back =
                     Await.until(
                             which + " deleted, all well again",
-                            Scenario.TIMEOUT,
                             () -> {
                                 var old = new ArrayList<>(ensemble.unchangedPods(before));
                                 old.retainAll(pods);
@@ -108,10 +101,7 @@ class KilledMembersIT {
                                         : old + " were not restarted yet";
                             });
             clients.awaitProgress();
-            story.report()
-                    .say(
-                            "pods deleted, %s: healthy after %s"
-                                    .formatted(which, Report.seconds(back)));
+            story.say("pods deleted, %s: healthy after %s".formatted(which, Report.seconds(back)));
         }
     }
 }

@@ -48,13 +48,12 @@ class LargeScalingIT {
                             if (voters > 0 && (seen.isEmpty() || seen.getLast() != voters)) {
                                 seen.add(voters);
                             }
-                            String missing = ensemble.missing("Ready");
-                            return missing.isEmpty() ? ensemble.missingForHealth(to) : missing;
+                            return ensemble.missingForReadiness(to);
                         });
         clients.awaitProgress();
         assertEquals(to, ensemble.voters(), "voters");
         List<Integer> strange = seen.stream().filter(each -> !way.contains(each)).toList();
         assertEquals(List.of(), strange, () -> "numbers of voters during scaling: " + seen);
-        story.report().say("to %d in %s, voters %s".formatted(to, Report.seconds(took), seen));
+        story.say("to %d in %s, voters %s".formatted(to, Report.seconds(took), seen));
     }
 }

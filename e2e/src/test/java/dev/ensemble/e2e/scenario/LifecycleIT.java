@@ -25,7 +25,6 @@ import java.util.Objects;
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 class LifecycleIT {
-    private static final Duration A_WHILE = Duration.ofSeconds(20);
     private static final String ID = "ensemble.dev/ensemble-id";
 
     @Test
@@ -37,61 +36,39 @@ class LifecycleIT {
     }
 
     private record Steps(Scenario story) {
-        private static final String SPEC =
-                "{replicas: 3, config: {heartbeatTimeoutMillis: \"2000\"}, update:"
-                        + " {minReadySeconds: 2}}";
 
         /// Deletes and recreates the ensemble twice, the second time without a running operator.
         /// All data must still exist.
         void madeAgain() {
-            EnsembleView ensemble = story.apply("orders", SPEC);
+            EnsembleView ensemble = story.orders(3);
             story.awaitHealthy(ensemble, 3);
             String id = ensemble.status().path("ensembleId").asText();
-            try (Clients clients = story.clients(ensemble)) {
-                clients.awaitProgress();
-                clients.finishAndCheck();
-            }
+            story.checkClients(ensemble);
             int znodes = ensemble.znodes();
-            goodbye(ensemble);
-            story.apply("orders", SPEC);
+            story.delete(ensemble);
+            story.orders(3);
             Duration took = story.awaitHealthy(ensemble, 3);
             theSame(ensemble, id, znodes);
-            story.report().say("deleted and created again: healthy after " + Report.seconds(took));
+            story.say("deleted and created again: healthy after " + Report.seconds(took));
             scaleOperator(0);
-            goodbye(ensemble);
-            story.apply("orders", SPEC);
+            story.delete(ensemble);
+            story.orders(3);
             scaleOperator(1);
             took = story.awaitHealthy(ensemble, 3);
             theSame(ensemble, id, znodes);
-            story.report().say("the same without the operator: " + Report.seconds(took));
+            story.say("the same without the operator: " + Report.seconds(took));
             try (Clients clients = story.clients(ensemble)) {
                 clients.awaitProgress();
                 clients.awaitProgress();
                 clients.finishAndCheck();
             }
             story.assertHealthy(ensemble, 3, 0);
-            goodbye(ensemble);
+            story.delete(ensemble);
         }
 
         private static void theSame(EnsembleView ensemble, String id, int znodes) {
             assertEquals(id, ensemble.status().path("ensembleId").asText(), "the ensemble");
             assertEquals(znodes, ensemble.znodes(), "znodes");
-        }
-
-        private void goodbye(EnsembleView ensemble) {
-            delete(ensemble.name());
-            gone(ensemble);
-        }
-
-        private void delete(String name) {
-            story.kubectl("delete", "ens", name, "--wait=false");
-        }
-
-        private void gone(EnsembleView ensemble) {
-            Await.until(
-                    ensemble.name() + " gone",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.pods().isEmpty() ? "" : ensemble.uids().keySet() + " are there");
         }
 
         private void scaleOperator(int replicas) {
@@ -105,15 +82,8 @@ class LifecycleIT {
                     .forEach(deployment -> story.client().resource(deployment).scale(replicas));
             Await.until(
                     replicas + " operators",
-                    Scenario.TIMEOUT,
                     () -> {
-                        int there =
-                                story.client()
-                                        .pods()
-                                        .inNamespace(Operator.NAMESPACE)
-                                        .list()
-                                        .getItems()
-                                        .size();
+                        int there = story.operator().pods().size();
                         return there == replicas ? "" : there + " pods";
                     });
         }
@@ -130,22 +100,14 @@ class LifecycleIT {
                             """);
             story.awaitHealthy(ensemble, 1);
             assertEquals(1, pvcs("passing").size());
-            delete("passing");
+            story.kubectl("delete", "ens", "passing", "--wait=false");
             Await.until(
-                    "its volumes gone",
-                    Scenario.TIMEOUT,
-                    () -> pvcs("passing").isEmpty() ? "" : "they are there");
-            story.report().say("with whenDeleted: Delete the volumes went too");
+                    "its volumes gone", () -> pvcs("passing").isEmpty() ? "" : "they are there");
+            story.say("with whenDeleted: Delete the volumes went too");
         }
 
         private List<PersistentVolumeClaim> pvcs(String ensemble) {
-            return story
-                    .client()
-                    .persistentVolumeClaims()
-                    .inNamespace(story.namespace())
-                    .list()
-                    .getItems()
-                    .stream()
+            return story.list(PersistentVolumeClaim.class).stream()
                     .filter(c -> c.getMetadata().getName().startsWith("data-" + ensemble + "-"))
                     .toList();
         }
@@ -157,22 +119,18 @@ class LifecycleIT {
                     Objects.requireNonNull(
                             pvcs("orders").getFirst().getMetadata().getAnnotations().get(ID));
             mark("data-orders-1", "another-" + id);
-            EnsembleView ensemble = story.apply("orders", SPEC);
+            EnsembleView ensemble = story.orders(3);
             Await.until(
                     "the foreign volume to be refused",
-                    Scenario.TIMEOUT,
                     () -> ensemble.missingReason("ForeignData"));
-            for (long i = 0; i < A_WHILE.toSeconds(); i++) {
-                Await.sleep(Duration.ofSeconds(1));
-                assertEquals(List.of(), ensemble.pods(), "members with a foreign volume");
-            }
+            Await.staysTrue(() ->
+                    assertEquals(List.of(), ensemble.pods(), "members with a foreign volume"));
             mark("data-orders-1", id);
             Duration took = story.awaitHealthy(ensemble, 3);
-            story.report()
-                    .say(
-                            "a foreign volume was refused; healthy after the correction in "
-                                    + Report.seconds(took));
-            goodbye(ensemble);
+            story.say(
+                    "a foreign volume was refused; healthy after the correction in "
+                            + Report.seconds(took));
+            story.delete(ensemble);
         }
 
         private void mark(String pvc, String id) {

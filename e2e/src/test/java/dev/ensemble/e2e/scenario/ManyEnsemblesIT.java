@@ -53,14 +53,13 @@ class ManyEnsemblesIT {
                             "awake-" + i,
                             "{replicas: 1, config: {heartbeatTimeoutMillis: \"2000\"}}"));
         }
-        story.report().say("memory of the operator before, MB: " + operatorsMemory(story));
+        story.say("memory of the operator before, MB: " + operatorsMemory(story));
         for (int i : IntStream.range(0, ASLEEP).toArray()) {
             story.apply("asleep-" + i, "{replicas: 3, hibernate: true}");
         }
         awake.forEach(each -> story.awaitHealthy(each, 1));
         Await.until(
                 "all hibernated ensembles to be scaled to zero",
-                Scenario.TIMEOUT,
                 () -> {
                     long told =
                             sets(story).values().stream()
@@ -69,10 +68,9 @@ class ManyEnsemblesIT {
                     return told == ASLEEP ? "" : told + " of " + ASLEEP;
                 });
         Await.sleep(Duration.ofMinutes(1));
-        story.report()
-                .say(
-                        "memory of the operator with %d ensembles, %d of them asleep, MB: %s"
-                                .formatted(AWAKE + ASLEEP, ASLEEP, operatorsMemory(story)));
+        story.say(
+                "memory of the operator with %d ensembles, %d of them asleep, MB: %s"
+                        .formatted(AWAKE + ASLEEP, ASLEEP, operatorsMemory(story)));
 
         Map<String, Map<String, String>> pods = new TreeMap<>();
         awake.forEach(each -> pods.put(each.name(), each.uids()));
@@ -88,7 +86,7 @@ class ManyEnsemblesIT {
         unchanged(story, awake, pods, before);
         assertEquals(definition, definition(story).getMetadata().getUid(), "the definition");
         assertEquals(fields, fields(story), "fields of the definition");
-        story.report().say("operator replaced twice, its definition once: no member restarted");
+        story.say("operator replaced twice, its definition once: no member restarted");
     }
 
     private static Map<String, Long> operatorsMemory(Scenario story) {
@@ -136,13 +134,7 @@ class ManyEnsemblesIT {
 
     private static Map<String, StatefulSet> sets(Scenario story) {
         Map<String, StatefulSet> sets = new TreeMap<>();
-        story.client()
-                .apps()
-                .statefulSets()
-                .inNamespace(story.namespace())
-                .list()
-                .getItems()
-                .forEach(set -> sets.put(set.getMetadata().getName(), set));
+        story.list(StatefulSet.class).forEach(set -> sets.put(set.getMetadata().getName(), set));
         return sets;
     }
 

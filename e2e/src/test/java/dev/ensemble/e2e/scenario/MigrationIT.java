@@ -57,13 +57,10 @@ class MigrationIT {
                             bootstrap: {fromMigration: true}
                             """);
             story.applyYaml(MIGRATION.formatted(""));
-            Await.until(
+            Await.untilContains(
                     "the demand for a certificate",
-                    Scenario.TIMEOUT,
-                    () -> {
-                        String message = field(story, "{.status.message}");
-                        return message.contains("sslQuorum=true") ? "" : message;
-                    });
+                    "sslQuorum=true",
+                    () -> field(story, "{.status.message}"));
             story.kubectl("delete", "ensmig/from-zookeeper");
 
             story.applyYaml(MIGRATION.formatted(TLS));
@@ -72,17 +69,15 @@ class MigrationIT {
 
             story.kubectl("delete", "ensmig/from-zookeeper");
             Await.until(
-                    "the mirror to end",
-                    Scenario.TIMEOUT,
-                    () -> orders.allPods().isEmpty() ? "" : "it has a pod");
+                    "the mirror to end", () -> orders.allPods().isEmpty() ? "" : "it has a pod");
             clients.awaitProgress();
-            story.report().say("the first try was undone; ZooKeeper's clients went on");
+            story.say("the first try was undone; ZooKeeper's clients went on");
 
             story.applyYaml(MIGRATION.formatted(TLS));
             awaitPhase(story, "Mirroring");
             moveClients(story);
             clients.awaitProgress();
-            story.report().say("all clients are served by the mirror");
+            story.say("all clients are served by the mirror");
 
             String plan = field(story, "{.status.plan}");
             story.kubectl(
@@ -137,24 +132,16 @@ class MigrationIT {
 
     /// A client whose connect string names ZooKeeper's pods reaches the members.
     private static void connectByOldNames(Scenario story) {
-        Await.until(
-                "the old names",
-                Scenario.TIMEOUT,
-                () -> {
-                    String message = field(story, "{.status.message}");
-                    return message.contains("resolve to its members") ? "" : message;
-                });
+        Await.untilContains(
+                "the old names", "resolve to its members", () -> field(story, "{.status.message}"));
         String servers =
                 IntStream.range(0, 3)
                         .mapToObj(each ->
                                 "zookeeper-%d.zookeeper-headless.%s.svc:2181"
                                         .formatted(each, story.namespace()))
                         .collect(Collectors.joining(","));
-        try (Clients clients = story.clients(servers, Clients.Options.PLAIN)) {
-            clients.awaitProgress();
-            clients.finishAndCheck();
-        }
-        story.report().say("clients connected by the names of ZooKeeper's pods");
+        story.checkClients(servers);
+        story.say("clients connected by the names of ZooKeeper's pods");
     }
 
     private static void moveClients(Scenario story) {
@@ -172,13 +159,12 @@ class MigrationIT {
     }
 
     private static String field(Scenario story, String path) {
-        return story.kubectl("get", "ensmig/from-zookeeper", "-o", "jsonpath=" + path);
+        return story.field("ensmig/from-zookeeper", path);
     }
 
     private static void awaitPhase(Scenario story, String wanted) {
         Await.until(
                 "the phase " + wanted,
-                Scenario.TIMEOUT,
                 () -> {
                     List<String> now =
                             List.of(

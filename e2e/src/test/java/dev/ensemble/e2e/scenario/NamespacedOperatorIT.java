@@ -12,6 +12,7 @@ import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 
@@ -39,13 +40,13 @@ class NamespacedOperatorIT {
         EnsembleView ensemble =
                 story.apply("orders", "{replicas: 1, tls: {peer: {mode: Disabled}}}");
         story.awaitHealthy(ensemble, 1);
-        story.report().say("a namespaced operator has formed an ensemble");
+        story.say("a namespaced operator has formed an ensemble");
         withoutSecrets(story);
         try (Clients clients = story.clients(ensemble)) {
             ensemble.setSpecField("replicas", "3");
             Duration took = story.awaitHealthy(ensemble, 3);
             clients.awaitProgress();
-            story.report().say("without a permission for Secrets, to 3 in " + Report.seconds(took));
+            story.say("without a permission for Secrets, to 3 in " + Report.seconds(took));
             grow(story, ensemble, clients);
             clients.finishAndCheck();
         }
@@ -86,21 +87,12 @@ class NamespacedOperatorIT {
         assertEquals(1, forbidSecrets(story, Operator.NAMESPACE), "roles for its own key");
         assertEquals(1, forbidSecrets(story, story.namespace()), "roles for the keys of TLS");
         List<String> before =
-                story.client().pods().inNamespace(Operator.NAMESPACE).list().getItems().stream()
-                        .map(pod -> pod.getMetadata().getUid())
-                        .toList();
+                story.operator().pods().stream().map(pod -> pod.getMetadata().getUid()).toList();
         story.client().pods().inNamespace(Operator.NAMESPACE).delete();
         Await.until(
                 "another operator",
-                Scenario.TIMEOUT,
                 () ->
-                        story
-                                        .client()
-                                        .pods()
-                                        .inNamespace(Operator.NAMESPACE)
-                                        .list()
-                                        .getItems()
-                                        .stream()
+                        story.operator().pods().stream()
                                         .anyMatch(pod ->
                                                 !before.contains(pod.getMetadata().getUid())
                                                         && Readiness.isPodReady(pod))
@@ -121,7 +113,6 @@ class NamespacedOperatorIT {
         Duration took =
                 Await.until(
                         "volumes of 2Gi",
-                        Scenario.TIMEOUT,
                         () -> {
                             List<Quantity> sizes = story.volumeSizes();
                             // Quantities are equal if their amounts are, whatever their units.
@@ -133,14 +124,9 @@ class NamespacedOperatorIT {
         story.awaitHealthy(ensemble, 3);
         Await.until(
                 "the StatefulSet to be back, with the size of new volumes",
-                Scenario.TIMEOUT,
                 () -> {
                     Quantity size =
-                            story.client()
-                                    .apps()
-                                    .statefulSets()
-                                    .inNamespace(story.namespace())
-                                    .withName(ensemble.name())
+                            story.object(StatefulSet.class, ensemble.name())
                                     .require()
                                     .getSpec()
                                     .getVolumeClaimTemplates()
@@ -152,6 +138,6 @@ class NamespacedOperatorIT {
                     return new Quantity("2Gi").equals(size) ? "" : String.valueOf(size);
                 });
         clients.awaitProgress();
-        story.report().say("volumes grew under the members: " + Report.seconds(took));
+        story.say("volumes grew under the members: " + Report.seconds(took));
     }
 }

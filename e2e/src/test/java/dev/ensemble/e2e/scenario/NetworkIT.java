@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import dev.ensemble.e2e.harness.Await;
 import dev.ensemble.e2e.harness.Clients;
 import dev.ensemble.e2e.harness.EnsembleView;
-import dev.ensemble.e2e.harness.Operator;
 import dev.ensemble.e2e.harness.Report;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
@@ -78,7 +77,7 @@ class NetworkIT {
         }
 
         private Pod pod(String name) {
-            return story.client().pods().inNamespace(story.namespace()).withName(name).require();
+            return story.object(Pod.class, name).require();
         }
 
         private static String node(Pod pod) {
@@ -89,41 +88,25 @@ class NetworkIT {
             return pod.getStatus().getPodIP();
         }
 
-        private String follower() {
-            String leader = ensemble.leader();
-            return ensemble.uids().keySet().stream()
-                    .filter(each -> !each.equals(leader))
-                    .findFirst()
-                    .orElseThrow();
-        }
-
         private void calm(String what) {
             Duration back =
                     Await.until(
                             "the ensemble to be healthy after " + what,
-                            Scenario.TIMEOUT,
                             () -> ensemble.missingForHealth(MEMBERS));
             clients.awaitProgress();
-            story.report()
-                    .say("%s: healthy %s after its end".formatted(what, Report.seconds(back)));
+            story.say("%s: healthy %s after its end".formatted(what, Report.seconds(back)));
         }
 
         /// One follower no longer receives packets from the leader, but the leader receives those
         /// of the follower.
         void oneWay() {
             Pod leader = pod(ensemble.leader());
-            Pod follower = pod(follower());
+            Pod follower = pod(ensemble.followers().getFirst());
             lose(
                     node(leader),
                     "ip saddr %s ip daddr %s".formatted(address(leader), address(follower)));
             try {
-                Await.until(
-                        "the status to show the missing member",
-                        Scenario.TIMEOUT,
-                        () ->
-                                ensemble.status().path("quorum").path("synced").asInt() < MEMBERS
-                                        ? ""
-                                        : "all are in sync");
+                ensemble.awaitSyncedBelow(MEMBERS);
                 clients.awaitProgress();
                 Await.sleep(A_WHILE);
                 clients.awaitProgress();
@@ -135,7 +118,7 @@ class NetworkIT {
 
         /// Three of ten packets are lost on one node.
         void loss() {
-            String node = node(pod(follower()));
+            String node = node(pod(ensemble.followers().getFirst()));
             lose(node, "meta l4proto tcp numgen random mod 10 < 3");
             try {
                 Await.sleep(A_WHILE);
@@ -148,12 +131,7 @@ class NetworkIT {
         }
 
         private Pod operator() {
-            return story.client()
-                    .pods()
-                    .inNamespace(Operator.NAMESPACE)
-                    .list()
-                    .getItems()
-                    .getFirst();
+            return story.operator().pods().getFirst();
         }
 
         /// The state of members that do not respond is unknown, so the operator must not restart
@@ -165,12 +143,10 @@ class NetworkIT {
             try {
                 Await.until(
                         "the operator to report unreachable members",
-                        Scenario.TIMEOUT,
                         () -> ensemble.missingReason("MembersUnreachable"));
                 before = ensemble.requestRestart();
                 nothingHappens(before);
-                story.report()
-                        .say("status during the fault: " + ensemble.missing("QuorumAvailable"));
+                story.say("status during the fault: " + ensemble.missing("QuorumAvailable"));
             } finally {
                 mend(node(operator));
             }
@@ -191,17 +167,14 @@ class NetworkIT {
         }
 
         private void nothingHappens(Map<String, String> before) {
-            for (long i = 0; i < A_WHILE.toSeconds(); i++) {
-                Await.sleep(Duration.ofSeconds(1));
-                assertEquals(before, ensemble.uids(), "no member restarts");
-            }
+            Await.staysTrue(() -> assertEquals(before, ensemble.uids(), "no member restarts"));
             clients.awaitProgress();
         }
 
         private void rolled(String after, Map<String, String> before) {
             Duration took = ensemble.awaitRollout("all restarted after " + after, before, MEMBERS);
             clients.awaitProgress();
-            story.report().say("rolled after %s: %s".formatted(after, Report.seconds(took)));
+            story.say("rolled after %s: %s".formatted(after, Report.seconds(took)));
         }
     }
 }

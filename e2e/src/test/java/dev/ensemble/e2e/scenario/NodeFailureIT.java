@@ -7,12 +7,10 @@ import dev.ensemble.e2e.harness.Await;
 import dev.ensemble.e2e.harness.Clients;
 import dev.ensemble.e2e.harness.Cluster.NodeAction;
 import dev.ensemble.e2e.harness.EnsembleView;
-import dev.ensemble.e2e.harness.Operator;
 import dev.ensemble.e2e.harness.Report;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
-import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.readiness.Readiness;
@@ -23,11 +21,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Clients continue while nodes fail: the leader's node loses its network, then its power, and
@@ -43,7 +38,7 @@ class NodeFailureIT {
     @Test
     void clientsContinueWhileNodesFail(Scenario story) {
         assumeTrue(
-                story.client().nodes().list().getItems().size() >= MEMBERS,
+                story.nodeNames().size() >= MEMBERS,
                 "skipped: the cluster has fewer than three nodes");
         EnsembleView ensemble =
                 story.apply(
@@ -65,7 +60,7 @@ class NodeFailureIT {
             clients.finishAndCheck();
         }
         story.awaitHealthy(ensemble, MEMBERS);
-        story.report().say("all members have the digest " + ensemble.awaitSameDigest());
+        story.say("all members have the digest " + ensemble.awaitSameDigest());
     }
 
     /// Sets the taints of a node. With `out-of-service`, Kubernetes deletes the node's pods without
@@ -80,23 +75,14 @@ class NodeFailureIT {
     }
 
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
-        /// Returns the member on each node.
-        Map<String, String> nodes() {
-            var nodes = new TreeMap<String, String>();
-            ensemble.pods().stream()
-                    .sorted(Comparator.comparing((Pod pod) -> pod.getMetadata().getName()))
-                    .forEach(pod ->
-                            nodes.put(pod.getSpec().getNodeName(), pod.getMetadata().getName()));
-            return nodes;
-        }
 
         /// Returns a node with a member, but without clients or operator.
         private String victim() {
             Set<String> spared =
-                    story.client().pods().inNamespace(Operator.NAMESPACE).list().getItems().stream()
+                    story.operator().pods().stream()
                             .map(pod -> pod.getSpec().getNodeName())
                             .collect(Collectors.toSet());
-            return nodes().keySet().stream()
+            return ensemble.podsByNode().keySet().stream()
                     .skip(1)
                     .filter(node -> !spared.contains(node))
                     .findFirst()
@@ -105,39 +91,24 @@ class NodeFailureIT {
 
         /// Transfers leadership to the member on the node that will fail.
         void lead() {
-            String pod = Objects.requireNonNull(nodes().get(victim()));
+            String pod = Objects.requireNonNull(ensemble.podsByNode().get(victim()));
             if (!pod.equals(ensemble.leader())) {
-                story.plugin(
-                        "transfer-leader",
-                        "--operator-namespace",
-                        Operator.NAMESPACE,
-                        ensemble.name(),
-                        pod.substring(pod.lastIndexOf('-') + 1));
+                story.transferLeadership(ensemble, pod);
             }
-            Await.until(
-                    pod + " to lead",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.leader().equals(pod) ? "" : ensemble.leader());
+            ensemble.awaitLeader(pod);
         }
 
         /// Makes a member's node fail for a while.
         void fault(String what, NodeAction off, NodeAction on) {
             String node = victim();
-            String pod = Objects.requireNonNull(nodes().get(node));
+            String pod = Objects.requireNonNull(ensemble.podsByNode().get(node));
             String role = pod.equals(ensemble.leader()) ? "the leader" : "a follower";
             story.controlNode(node, off);
             try {
-                Await.until(
-                        "the status to show the missing member",
-                        Scenario.TIMEOUT,
-                        () ->
-                                ensemble.status().path("quorum").path("synced").asInt() < MEMBERS
-                                        ? ""
-                                        : "all are in sync");
+                ensemble.awaitSyncedBelow(MEMBERS);
                 clients.awaitProgress();
                 Await.until(
                         "the leader to report the voters",
-                        Scenario.TIMEOUT,
                         () -> ensemble.voters() > 0 ? "" : "none");
                 assertEquals(
                         MEMBERS,
@@ -154,13 +125,12 @@ class NodeFailureIT {
         /// vote.
         void outOfService() {
             String node = victim();
-            String pod = Objects.requireNonNull(nodes().get(node));
+            String pod = Objects.requireNonNull(ensemble.podsByNode().get(node));
             String uid = ensemble.uid(pod);
             story.controlNode(node, NodeAction.STOP);
             try {
                 Await.until(
                         node + " to be reported as not ready",
-                        Scenario.TIMEOUT,
                         () ->
                                 Readiness.isNodeReady(
                                                 story.client().nodes().withName(node).require())
@@ -174,11 +144,10 @@ class NodeFailureIT {
                         """);
                 Await.until(
                         pod + " to be created again",
-                        Scenario.TIMEOUT,
                         () -> ensemble.uid(pod).equals(uid) ? "the old pod still exists" : "");
                 clients.awaitProgress();
                 assertEquals(MEMBERS, ensemble.voters(), "voters");
-                story.report().say("waits: " + ensemble.missing("Ready"));
+                story.say("waits: " + ensemble.missing("Ready"));
             } finally {
                 story.controlNode(node, NodeAction.START);
                 taint(story, node, "null");
@@ -191,11 +160,9 @@ class NodeFailureIT {
             Duration took =
                     Await.until(
                             "the ensemble to be healthy again",
-                            Scenario.TIMEOUT,
                             () -> ensemble.missingForHealth(MEMBERS));
             clients.awaitProgress();
-            story.report()
-                    .say("%s: healthy %s after its end".formatted(what, Report.seconds(took)));
+            story.say("%s: healthy %s after its end".formatted(what, Report.seconds(took)));
         }
     }
 }

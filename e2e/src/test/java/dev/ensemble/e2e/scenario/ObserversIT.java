@@ -17,7 +17,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /// Observers are added, serve clients of their own, are restarted before the voters, and are
 /// removed. Voters are not restarted for that, and no request fails.
@@ -37,7 +36,7 @@ class ObserversIT {
                 steps.oneIsAway(theirs);
                 steps.roll();
                 theirs.awaitProgress();
-                story.report().say("all members have the digest " + ensemble.awaitSameDigest());
+                story.say("all members have the digest " + ensemble.awaitSameDigest());
                 theirs.finishAndCheck();
             }
             steps.go();
@@ -59,7 +58,7 @@ class ObserversIT {
             for (String pod : names()) {
                 assertEquals("observer", ensemble.memberStatus(pod).path("role").asText());
             }
-            story.report().say("two observers were added in " + Report.seconds(took));
+            story.say("two observers were added in " + Report.seconds(took));
         }
 
         /// Scales the observers.
@@ -69,7 +68,6 @@ class ObserversIT {
             ensemble.setSpecField("observers", "{\"replicas\":%d}".formatted(observers));
             return Await.until(
                     observers + " observers",
-                    Scenario.TIMEOUT,
                     () -> {
                         int there = ensemble.observers().size();
                         return there == observers
@@ -84,11 +82,7 @@ class ObserversIT {
 
         /// Returns a connect string with only the observers.
         String observers() {
-            return names().stream()
-                    .map(pod ->
-                            "%s.%s-peers.%s.svc.cluster.local:2181"
-                                    .formatted(pod, ensemble.name(), story.namespace()))
-                    .collect(Collectors.joining(","));
+            return ensemble.connectString(ensemble.observers());
         }
 
         /// A missing observer must not affect the voters.
@@ -99,7 +93,6 @@ class ObserversIT {
             story.faults().delete(pod);
             Await.until(
                     pod + " to be back",
-                    Scenario.TIMEOUT,
                     () -> {
                         assertEquals(
                                 3, ensemble.status().path("quorum").path("configured").asInt());
@@ -112,14 +105,13 @@ class ObserversIT {
                     });
             theirs.awaitProgress();
             assertEquals(voters, ensemble.uids(), "voters were restarted");
-            story.report().say("an observer was deleted, and is back");
+            story.say("an observer was deleted, and is back");
         }
 
         void roll() {
             try (var diary = new PodHistory(story.client(), story.namespace(), ensemble.name())) {
                 Await.until(
                         "the existing pods",
-                        Scenario.TIMEOUT,
                         () -> diary.created().size() == 5 ? "" : diary.created().toString());
                 String leader = ensemble.leader();
                 Map<String, String> before = ensemble.requestRestart();
@@ -130,7 +122,7 @@ class ObserversIT {
                 assertEquals(5, order.size(), "each is restarted once: " + order);
                 assertEquals(leader, order.getLast(), "the leader is the last: " + order);
                 clients.awaitProgress();
-                story.report().say("restarted in %s: %s".formatted(Report.seconds(took), order));
+                story.say("restarted in %s: %s".formatted(Report.seconds(took), order));
             }
         }
 
@@ -141,7 +133,7 @@ class ObserversIT {
             assertEquals(List.of(), ensemble.configuredMembers("observer"));
             assertEquals("3/3", ensemble.columns().get("READY"));
             assertEquals(voters, ensemble.uids(), "voters were restarted");
-            story.report().say("the observers were removed in " + Report.seconds(took));
+            story.say("the observers were removed in " + Report.seconds(took));
         }
     }
 }

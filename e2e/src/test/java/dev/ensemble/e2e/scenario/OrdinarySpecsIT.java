@@ -11,6 +11,7 @@ import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 
 import org.junit.jupiter.api.Test;
@@ -83,17 +84,7 @@ class OrdinarySpecsIT {
                         "orders",
                         "{hibernate: true, networkPolicy: {clientsFrom: %s}}"
                                 .formatted(clientsFrom)));
-        return story
-                .client()
-                .network()
-                .v1()
-                .networkPolicies()
-                .inNamespace(story.namespace())
-                .withName("orders")
-                .require()
-                .getSpec()
-                .getIngress()
-                .stream()
+        return story.object(NetworkPolicy.class, "orders").require().getSpec().getIngress().stream()
                 .filter(rule ->
                         rule.getPorts().stream()
                                 .anyMatch(each -> each.getPort().getIntVal() == 2181))
@@ -110,21 +101,15 @@ class OrdinarySpecsIT {
             EnsembleView ensemble = story.apply("orders", "hibernate: true");
             Await.until(
                     "the default of the newer CRD",
-                    Scenario.TIMEOUT,
                     () -> ensemble.resource().path("spec").has("fromTheFuture") ? "" : "missing");
             createDeeplyNested(story);
             awaitSettled(ensemble);
             Await.until(
                     "SpecValid=False",
-                    Scenario.TIMEOUT,
                     () -> {
                         String valid =
-                                story.kubectl(
-                                        "get",
-                                        "ens",
-                                        "deep",
-                                        "-o",
-                                        "jsonpath={.status.conditions[?(@.type=='SpecValid')]}");
+                                story.field(
+                                        "ens/deep", "{.status.conditions[?(@.type=='SpecValid')]}");
                         return valid.contains("\"False\"") && valid.contains("levels deep")
                                 ? ""
                                 : "it is " + valid;
@@ -168,7 +153,7 @@ class OrdinarySpecsIT {
     }
 
     private static int operatorRestarts(Scenario story) {
-        return story.client().pods().inNamespace(Operator.NAMESPACE).list().getItems().stream()
+        return story.operator().pods().stream()
                 .flatMap(pod -> pod.getStatus().getContainerStatuses().stream())
                 .mapToInt(each -> each.getRestartCount())
                 .sum();
@@ -230,14 +215,7 @@ class OrdinarySpecsIT {
                 """);
         story.kubectl(
                 "wait", "--for=condition=Ready", "ensemblebackup/first", Scenario.TIMEOUT_OPTION);
-        Job job =
-                story.client()
-                        .batch()
-                        .v1()
-                        .jobs()
-                        .inNamespace(story.namespace())
-                        .withName("first")
-                        .require();
+        Job job = story.object(Job.class, "first").require();
         assertEquals(
                 Map.of("kubernetes.io/os", "linux"),
                 job.getSpec().getTemplate().getSpec().getNodeSelector());
@@ -247,7 +225,6 @@ class OrdinarySpecsIT {
     static void awaitSettled(EnsembleView ensemble) {
         Await.until(
                 "the operator to have nothing to do",
-                Scenario.TIMEOUT,
                 () -> ensemble.missingReason("Progressing", "Settled"));
         assertEquals("", ensemble.missing("SpecValid"));
     }

@@ -1,7 +1,6 @@
 package dev.ensemble.e2e.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.e2e.harness.Await;
@@ -12,6 +11,9 @@ import dev.ensemble.e2e.harness.Report;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 
 import org.junit.jupiter.api.Tag;
@@ -36,8 +38,7 @@ class OwnCaIT {
     @Test
     void ownCaIsRotatedUnderLoad(Scenario story) {
         EnsembleView ensemble = story.orders(3);
-        story.report()
-                .say("from apply to Ready: " + Report.seconds(story.awaitHealthy(ensemble, 3)));
+        story.say("from apply to Ready: " + Report.seconds(story.awaitHealthy(ensemble, 3)));
         var steps = new Steps(story, ensemble, story.directory().resolve("trusted.pem"));
         try (Clients clients = story.clients(ensemble)) {
             steps.toTls(clients);
@@ -60,30 +61,19 @@ class OwnCaIT {
             tls("{\"peer\": {}, \"client\": {}, \"authority\": {\"overlap\": \"0s\"}}");
             Duration took = ensemble.awaitTls("from plaintext");
             clients.awaitProgress();
-            story.report().say("from plaintext to TLS in " + Report.seconds(took));
-            for (String pod : ensemble.uids().keySet()) {
-                assertFalse(
-                        ensemble.memberStatus(pod)
-                                .path("warnings")
-                                .toString()
-                                .contains("plaintext"),
-                        () -> "plaintext is accepted by " + pod);
-            }
+            story.say("from plaintext to TLS in " + Report.seconds(took));
+            ensemble.assertNoMemberAcceptsPlaintext();
         }
 
         void signAnew(Clients clients) {
             Map<String, String> uids = ensemble.uids();
             Set<String> before = ensemble.certificates();
-            story.client()
-                    .secrets()
-                    .inNamespace(story.namespace())
-                    .withName(NAME + "-tls")
-                    .delete();
+            story.object(Secret.class, NAME + "-tls").delete();
             Duration took = ensemble.awaitNewCertificates(before);
             clients.awaitProgress();
             assertEquals(uids, ensemble.uids(), "no member restarts");
             assertEquals(0, clients.failed(), "failed requests");
-            story.report().say("renewed certificates are in use after " + Report.seconds(took));
+            story.say("renewed certificates are in use after " + Report.seconds(took));
         }
 
         void replaceCa(Clients clients) {
@@ -106,7 +96,7 @@ class OwnCaIT {
             clients.awaitProgress();
             assertEquals(uids, ensemble.uids(), "no member restarts");
             assertEquals(0, clients.failed(), "failed requests");
-            story.report().say("the authority was replaced in " + Report.seconds(took));
+            story.say("the authority was replaced in " + Report.seconds(took));
         }
 
         void closePlaintext(Clients clients) {
@@ -115,26 +105,17 @@ class OwnCaIT {
             clients.awaitProgress();
             Await.until(
                     "the Service to have no port for plaintext",
-                    Scenario.TIMEOUT,
                     () -> ports().equals(List.of("secure-client")) ? "" : ports().toString());
             for (String pod : ensemble.uids().keySet()) {
                 assertTrue(
                         ensemble.memberStatus(pod).path("tls").path("clients").isObject(),
                         () -> pod + " has no TLS for clients");
             }
-            story.report().say("the port for plaintext is closed after " + Report.seconds(took));
+            story.say("the port for plaintext is closed after " + Report.seconds(took));
         }
 
         private List<String> ports() {
-            return story
-                    .client()
-                    .services()
-                    .inNamespace(story.namespace())
-                    .withName(NAME + "-client")
-                    .get()
-                    .getSpec()
-                    .getPorts()
-                    .stream()
+            return story.object(Service.class, NAME + "-client").get().getSpec().getPorts().stream()
                     .map(ServicePort::getName)
                     .toList();
         }
@@ -149,10 +130,7 @@ class OwnCaIT {
         String trust() {
             String trusted =
                     Objects.requireNonNull(
-                            story.client()
-                                    .configMaps()
-                                    .inNamespace(story.namespace())
-                                    .withName(NAME + "-ca")
+                            story.object(ConfigMap.class, NAME + "-ca")
                                     .require()
                                     .getData()
                                     .get("ca.crt"));

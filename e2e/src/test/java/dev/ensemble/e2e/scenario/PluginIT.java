@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import dev.ensemble.e2e.harness.Await;
 import dev.ensemble.e2e.harness.EnsembleView;
-import dev.ensemble.e2e.harness.Operator;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
@@ -91,18 +90,15 @@ class PluginIT {
 
         void looks() throws IOException {
             String text = story.plugin("status", ensemble.name());
-            story.report().say("kubectl ensemble status:\n" + text);
+            story.say("kubectl ensemble status:\n" + text);
             says(text, "orders-0", "orders-1", "orders-2", "leader", "follower");
             JsonNode json = JSON.readTree(story.plugin("status", ensemble.name(), "-o", "json"));
             assertEquals("orders-2", json.path("members").path(2).path("name").asText());
             // The command exits with a non-zero code while there are problems.
-            Await.until(
+            Await.untilContains(
                     "kubectl ensemble why to list no problems",
-                    Scenario.TIMEOUT,
-                    () -> {
-                        String why = story.plugin("why", ensemble.name());
-                        return why.contains("No problems found.") ? "" : why;
-                    });
+                    "No problems found.",
+                    () -> story.plugin("why", ensemble.name()));
             says(story.plugin("logs", ensemble.name(), "0", "--tail=20"), "level=");
         }
 
@@ -133,23 +129,8 @@ class PluginIT {
             says(story.plugin("cli", ensemble.name(), "get", "/greeting"), "hello");
             says(story.plugin("top", ensemble.name(), "paths", "--last=15m"), "/greeting");
             says(story.plugin("history", ensemble.name(), "/greeting"), "create");
-            String successor =
-                    ensemble.uids().keySet().stream()
-                            .filter(pod -> !pod.equals(ensemble.leader()))
-                            .findFirst()
-                            .orElseThrow();
-            says(
-                    story.plugin(
-                            "transfer-leader",
-                            "--operator-namespace",
-                            Operator.NAMESPACE,
-                            ensemble.name(),
-                            successor.substring(successor.lastIndexOf('-') + 1)),
-                    successor + " is now the leader");
-            Await.until(
-                    successor + " to lead",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.leader().equals(successor) ? "" : ensemble.leader());
+            String successor = ensemble.followers().getFirst();
+            says(story.transferLeadership(ensemble, successor), successor + " is now the leader");
             Map<String, String> before = ensemble.uids();
             says(story.plugin("restart", ensemble.name()), "restartedAt");
             Await.until(
@@ -163,17 +144,16 @@ class PluginIT {
                         return ensemble.missingForHealth(3);
                     });
             says(story.kubectl("describe", "ens", ensemble.name()), "MemberEvicted", "HandOver");
-            story.report().say("cli, transfer-leader and restart did what they say");
+            story.say("cli, transfer-leader and restart did what they say");
         }
 
         void whatIsWrong() {
             EnsembleView broken = story.apply("broken", "{replicas: 1, version: 0.0.0-none}");
             Await.until(
                     "the reason in the status",
-                    Scenario.TIMEOUT,
                     () -> broken.missing("Ready").contains("ImagePullFailed") ? "" : "not yet");
             String why = fails("why", "broken");
-            story.report().say("kubectl ensemble why, without an image:\n" + why);
+            story.say("kubectl ensemble why, without an image:\n" + why);
             says(why, "ended with 3", "ImagePullFailed", "0.0.0-none");
             says(fails("status", "nobody"), "there is no Ensemble nobody");
         }

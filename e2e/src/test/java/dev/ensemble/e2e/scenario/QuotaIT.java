@@ -34,24 +34,19 @@ class QuotaIT {
                   resources: {requests: {storage: 1Gi}}
                 """);
         EnsembleView ensemble = story.orders(1);
-        Await.until(
+        Await.untilContains(
                 "the refusal",
-                Scenario.TIMEOUT,
-                () -> {
-                    String message =
-                            story.kubectl(
-                                    "get",
-                                    "ens/orders",
-                                    "-o",
-                                    "jsonpath={.status.conditions[?(@.type==\"Ready\")].message}");
-                    return message.contains("Set spec.resources.limits.cpu") ? "" : message;
-                });
+                "Set spec.resources.limits.cpu",
+                () ->
+                        story.field(
+                                "ens/orders",
+                                "{.status.conditions[?(@.type==\"Ready\")].message}"));
         // The scenario sets other resources in the pod template, and only one of the two places is
         // valid.
         ensemble.setSpecField(
                 "podTemplate", "{\"spec\":{\"resources\":{\"limits\":{\"cpu\":\"1\"}}}}");
         Duration took = story.awaitHealthy(ensemble, 1);
-        story.report().say("healthy " + Report.seconds(took) + " after the limit was set");
+        story.say("healthy " + Report.seconds(took) + " after the limit was set");
         story.applyYaml(
                 """
                 apiVersion: ensemble.dev/v1alpha1
@@ -62,6 +57,6 @@ class QuotaIT {
                   destination: {claim: {name: backups}}
                 """);
         story.kubectl("wait", "--for=condition=Ready", "ensbak/now", Scenario.TIMEOUT_OPTION);
-        story.report().say("a backup ran under the quota");
+        story.say("a backup ran under the quota");
     }
 }

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.e2e.harness.Await;
-import dev.ensemble.e2e.harness.Clients;
 import dev.ensemble.e2e.harness.EnsembleView;
 import dev.ensemble.e2e.harness.Report;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.VolumeNodeAffinity;
 
 import org.jspecify.annotations.Nullable;
@@ -48,18 +48,15 @@ class RestoreInPlaceIT {
                 """
                         .formatted(ensemble.pods().getLast().getSpec().getNodeName()));
         String said = story.plugin("backup", "orders", "--claim=backups", "--wait=240");
-        story.report().say("kubectl ensemble backup:\n" + said);
+        story.say("kubectl ensemble backup:\n" + said);
         String backup = found(said, "EnsembleBackup (\\S+)");
         int then = ensemble.znodes();
-        try (Clients clients = story.clients(ensemble)) {
-            clients.awaitProgress();
-            clients.finishAndCheck();
-        }
+        story.checkClients(ensemble);
         int now = ensemble.znodes();
         assertTrue(now > then, now + " znodes after " + then);
 
         String plan = story.plugin("recover", "orders", "--from-backup", backup, "--wait=120");
-        story.report().say("kubectl ensemble recover:\n" + plan);
+        story.say("kubectl ensemble recover:\n" + plan);
         assertEquals(now, ensemble.znodes(), "a plan without approval changes nothing");
         String member = found(plan, "on the volume of (orders-[0-9])");
         assertEquals(
@@ -72,22 +69,17 @@ class RestoreInPlaceIT {
         Duration took =
                 Await.until(
                         "the end of the recovery",
-                        Scenario.TIMEOUT,
                         () -> {
                             GenericKubernetesResource is = recovery(story, recovery);
                             return "Recovered".equals(is.get("status", "phase"))
                                     ? ""
                                     : is.<String>get("status", "message");
                         });
-        story.report()
-                .say("restored on the volume of %s in %s".formatted(member, Report.seconds(took)));
+        story.say("restored on the volume of %s in %s".formatted(member, Report.seconds(took)));
         story.awaitHealthy(ensemble, 3);
         assertEquals(then, ensemble.znodes(), "znodes as in the backup");
         assertEquals(3, ensemble.voters());
-        try (Clients clients = story.clients(ensemble)) {
-            clients.awaitProgress();
-            clients.finishAndCheck();
-        }
+        story.checkClients(ensemble);
         story.assertHealthy(ensemble, 3, 0);
     }
 
@@ -102,13 +94,7 @@ class RestoreInPlaceIT {
     /// Returns the nodes that can mount a PVC's volume.
     private static @Nullable VolumeNodeAffinity where(Scenario story, String pvc) {
         String volume =
-                story.client()
-                        .persistentVolumeClaims()
-                        .inNamespace(story.namespace())
-                        .withName(pvc)
-                        .require()
-                        .getSpec()
-                        .getVolumeName();
+                story.object(PersistentVolumeClaim.class, pvc).require().getSpec().getVolumeName();
         return story.client()
                 .persistentVolumes()
                 .withName(volume)

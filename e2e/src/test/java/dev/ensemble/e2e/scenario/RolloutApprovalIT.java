@@ -27,9 +27,6 @@ import java.util.regex.Pattern;
 class RolloutApprovalIT {
     private static final int MEMBERS = 3;
 
-    /// How long to check that nothing happens.
-    private static final Duration A_WHILE = Duration.ofSeconds(20);
-
     @Test
     void rolloutWaitsForApprovalAndWindow(Scenario story) {
         EnsembleView ensemble = story.orders(3);
@@ -48,9 +45,7 @@ class RolloutApprovalIT {
             ensemble.setSpecField("update", "{\"strategy\":\"Manual\"}");
             Map<String, String> before = ensemble.requestRestart();
             Await.until(
-                    "the request for an approval",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.missingReason("ManualUpdate"));
+                    "the request for an approval", () -> ensemble.missingReason("ManualUpdate"));
             nothingHappens(before);
             Matcher revision =
                     Pattern.compile("ensemble\\.dev/approved=(\\w+)")
@@ -70,28 +65,24 @@ class RolloutApprovalIT {
             Map<String, String> before = ensemble.requestRestart();
             Await.until(
                     "the planned restart in the status",
-                    Scenario.TIMEOUT,
                     () ->
                             ensemble.missing("UpToDate").startsWith("UpToDate is False")
                                     ? ""
                                     : "not seen yet");
             nothingHappens(before);
-            story.report().say("closed window: " + ensemble.status().path("operation"));
+            story.say("closed window: " + ensemble.status().path("operation"));
             ensemble.setSpecField("update", "{\"maintenanceWindows\":[{\"cron\":\"* * * * *\"}]}");
             rolls("the window is open", before);
         }
 
         private void nothingHappens(Map<String, String> before) {
-            for (long i = 0; i < A_WHILE.toSeconds(); i++) {
-                Await.sleep(Duration.ofSeconds(1));
-                assertEquals(before, ensemble.uids(), "no member restarts");
-            }
+            Await.staysTrue(() -> assertEquals(before, ensemble.uids(), "no member restarts"));
         }
 
         private void rolls(String since, Map<String, String> before) {
             Duration took = ensemble.awaitRollout("all restarted since " + since, before, MEMBERS);
             clients.awaitProgress();
-            story.report().say("rolled since %s: %s".formatted(since, Report.seconds(took)));
+            story.say("rolled since %s: %s".formatted(since, Report.seconds(took)));
         }
     }
 }

@@ -82,7 +82,7 @@ class RunbooksIT {
         for (String command : commands) {
             Map<String, String> pods = ensemble.uids();
             String output = story.shell(replaced(command, names));
-            story.report().say(command + "\n" + output);
+            story.say(command + "\n" + output);
             if (command.startsWith("kubectl delete pod ")) {
                 story.awaitHealthy(ensemble, 3);
             } else if (command.contains("restartedAt")) {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.e2e.harness.Await;
 import dev.ensemble.e2e.harness.Clients;
 import dev.ensemble.e2e.harness.EnsembleView;
-import dev.ensemble.e2e.harness.Operator;
 import dev.ensemble.e2e.harness.Report;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
@@ -28,7 +27,6 @@ import java.util.Map;
 @ExtendWith(ScenarioExtension.class)
 @ResourceLock(Scenario.NODES)
 class ScalingIT {
-    private static final Duration A_WHILE = Duration.ofSeconds(20);
 
     @Test
     void scalingIsSafeWhenSomethingFails(Scenario story) {
@@ -55,7 +53,7 @@ class ScalingIT {
             String said = String.valueOf(rejection.getMessage());
             assertTrue(said.contains("allowEvenReplicas"), said);
             assertEquals(3, ensemble.pods().size());
-            story.report().say("kubectl scale --replicas=4 is refused: " + said);
+            story.say("kubectl scale --replicas=4 is refused: " + said);
         }
 
         private void kubectlScale(int replicas) {
@@ -67,29 +65,22 @@ class ScalingIT {
             Duration took = story.awaitHealthy(ensemble, replicas);
             clients.awaitProgress();
             assertEquals(replicas, ensemble.voters(), "voters");
-            story.report().say("kubectl scale to %d: %s".formatted(replicas, Report.seconds(took)));
+            story.say("kubectl scale to %d: %s".formatted(replicas, Report.seconds(took)));
         }
 
         /// New members that cannot run get no vote, and can be removed again.
         void noNodeTakesThem() {
-            List<String> nodes =
-                    story.client().nodes().list().getItems().stream()
-                            .map(node -> node.getMetadata().getName())
-                            .toList();
+            List<String> nodes = story.nodeNames();
             try {
                 nodes.forEach(node -> story.faults().cordon(node, true));
                 kubectlScale(5);
                 Await.until(
                         "the new members to wait for a node",
-                        Scenario.TIMEOUT,
                         () ->
                                 ensemble.pods().size() == 5
                                         ? ensemble.missingReason("Unschedulable")
                                         : ensemble.pods().size() + " pods");
-                for (long i = 0; i < A_WHILE.toSeconds(); i++) {
-                    Await.sleep(Duration.ofSeconds(1));
-                    assertEquals(3, ensemble.voters(), "voters");
-                }
+                Await.staysTrue(() -> assertEquals(3, ensemble.voters(), "voters"));
                 clients.awaitProgress();
                 kubectlScale(3);
                 story.awaitHealthy(ensemble, 3);
@@ -97,23 +88,13 @@ class ScalingIT {
                 nodes.forEach(node -> story.faults().cordon(node, false));
             }
             assertEquals(3, ensemble.voters(), "voters");
-            story.report().say("unschedulable new members got no vote and were removed");
+            story.say("unschedulable new members got no vote and were removed");
         }
 
         void leaderIsTheHighest() {
-            String highest = ensemble.name() + "-4";
-            story.plugin(
-                    "transfer-leader",
-                    "--operator-namespace",
-                    Operator.NAMESPACE,
-                    ensemble.name(),
-                    "4");
-            Await.until(
-                    highest + " to lead",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.leader().equals(highest) ? "" : ensemble.leader());
+            story.transferLeadership(ensemble, ensemble.name() + "-4");
             scale(3);
-            story.report().say("the leader was among the removed members and handed over first");
+            story.say("the leader was among the removed members and handed over first");
         }
 
         /// While a remaining member is down, no healthy member loses its vote.
@@ -125,7 +106,6 @@ class ScalingIT {
                 story.faults().deleteAtOnce(pod);
                 Await.until(
                         pod + " to be out",
-                        Scenario.TIMEOUT,
                         () ->
                                 ensemble.status().path("quorum").path("synced").asInt() == 4
                                         ? ""
@@ -133,7 +113,6 @@ class ScalingIT {
                 kubectlScale(3);
                 Await.until(
                         "the operator to report what it waits for",
-                        Scenario.TIMEOUT,
                         () ->
                                 ensemble.status()
                                                 .path("operation")
@@ -142,35 +121,25 @@ class ScalingIT {
                                                 .contains(pod)
                                         ? ""
                                         : ensemble.status().path("operation").toString());
-                for (long i = 0; i < A_WHILE.toSeconds(); i++) {
-                    Await.sleep(Duration.ofSeconds(1));
-                    assertEquals(5, ensemble.voters(), "voters");
-                }
-                story.report().say("waits: " + ensemble.status().path("operation"));
+                Await.staysTrue(() -> assertEquals(5, ensemble.voters(), "voters"));
+                story.say("waits: " + ensemble.status().path("operation"));
                 clients.awaitProgress();
             } finally {
                 story.faults().cordon(node, false);
             }
             Duration took = story.awaitHealthy(ensemble, 3);
             assertEquals(3, ensemble.voters(), "voters");
-            story.report().say("%s is back, to 3 in %s".formatted(pod, Report.seconds(took)));
+            story.say("%s is back, to 3 in %s".formatted(pod, Report.seconds(took)));
         }
 
         /// Scales to 5 after the first of three restarts, and back to 3 while the new members
         /// start. All changes must complete.
         void inTheMiddleOfARoll() {
             Map<String, String> before = ensemble.requestRestart();
-            Await.until(
-                    "one to be restarted",
-                    Scenario.TIMEOUT,
-                    () ->
-                            ensemble.unchangedPods(before).size() < 3
-                                    ? ""
-                                    : "all were not restarted yet");
+            ensemble.awaitFirstRestart(before);
             kubectlScale(5);
             Await.until(
                     "more members",
-                    Scenario.TIMEOUT,
                     () -> ensemble.pods().size() == 5 ? "" : ensemble.pods().size() + " pods");
             kubectlScale(3);
             Duration took =
@@ -182,15 +151,11 @@ class ScalingIT {
                                     return ensemble.unchangedPods(before)
                                             + " were not restarted yet";
                                 }
-                                String missing = ensemble.missing("Ready");
-                                return missing.isEmpty() ? ensemble.missingForHealth(3) : missing;
+                                return ensemble.missingForReadiness(3);
                             });
             clients.awaitProgress();
             assertEquals(3, ensemble.voters(), "voters");
-            story.report()
-                    .say(
-                            "3 to 5 to 3 during a rolling restart: %s"
-                                    .formatted(Report.seconds(took)));
+            story.say("3 to 5 to 3 during a rolling restart: %s".formatted(Report.seconds(took)));
         }
     }
 }

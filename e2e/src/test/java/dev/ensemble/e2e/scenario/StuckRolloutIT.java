@@ -9,6 +9,8 @@ import dev.ensemble.e2e.harness.Report;
 import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
+import io.fabric8.kubernetes.api.model.ResourceQuota;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -24,9 +26,6 @@ import java.util.function.Supplier;
 @ExtendWith(ScenarioExtension.class)
 class StuckRolloutIT {
     private static final int MEMBERS = 3;
-
-    /// How long to check that nothing happens.
-    private static final Duration A_WHILE = Duration.ofSeconds(20);
 
     @Test
     void stuckRolloutStopsAfterOneMember(Scenario story) {
@@ -74,12 +73,8 @@ class StuckRolloutIT {
                     """);
             Await.until(
                     "the quota to be counted",
-                    Scenario.TIMEOUT,
                     () ->
-                            story.client()
-                                            .resourceQuotas()
-                                            .inNamespace(story.namespace())
-                                            .withName("too-small")
+                            story.object(ResourceQuota.class, "too-small")
                                             .require()
                                             .getStatus()
                                             .getUsed()
@@ -91,11 +86,7 @@ class StuckRolloutIT {
                     "a quota that refuses its pod",
                     before,
                     () -> ensemble.missingReason("PodRefused"));
-            story.client()
-                    .resourceQuotas()
-                    .inNamespace(story.namespace())
-                    .withName("too-small")
-                    .delete();
+            story.object(ResourceQuota.class, "too-small").delete();
             rollsOn("the quota", before, MEMBERS);
         }
 
@@ -107,16 +98,14 @@ class StuckRolloutIT {
         /// restarted.
         private void stopsAfterOne(
                 String what, Map<String, String> before, Supplier<String> reason) {
-            Await.until(what + " in the status", Scenario.TIMEOUT, reason);
+            Await.until(what + " in the status", reason);
             List<String> untouched = ensemble.unchangedPods(before);
             assertEquals(MEMBERS - 1, untouched.size(), "members that were not restarted");
-            for (long i = 0; i < A_WHILE.toSeconds(); i++) {
-                Await.sleep(Duration.ofSeconds(1));
-                assertEquals(untouched, ensemble.unchangedPods(before), "no other member restarts");
-            }
+            Await.staysTrue(() ->
+                    assertEquals(
+                            untouched, ensemble.unchangedPods(before), "no other member restarts"));
             clients.awaitProgress();
-            story.report()
-                    .say("%s: stopped after one member, and clients continued".formatted(what));
+            story.say("%s: stopped after one member, and clients continued".formatted(what));
         }
 
         /// After the fix the restart continues, and no user has to delete pods.
@@ -138,8 +127,7 @@ class StuckRolloutIT {
                                         : missing;
                             });
             clients.awaitProgress();
-            story.report()
-                    .say("%s corrected: healthy after %s".formatted(what, Report.seconds(took)));
+            story.say("%s corrected: healthy after %s".formatted(what, Report.seconds(took)));
         }
     }
 }

@@ -79,22 +79,13 @@ class TlsIT {
             secret("orders-peer", peers);
             secret("orders-client", forClients);
             story.apply(NAME, SPEC);
-            story.report()
-                    .say(
-                            "from apply to Ready, with TLS: "
-                                    + Report.seconds(story.awaitHealthy(ensemble, 3)));
-            for (String pod : ensemble.uids().keySet()) {
-                assertFalse(
-                        ensemble.memberStatus(pod)
-                                .path("warnings")
-                                .toString()
-                                .contains("plaintext"),
-                        () -> "plaintext is accepted by " + pod);
-            }
+            story.say(
+                    "from apply to Ready, with TLS: "
+                            + Report.seconds(story.awaitHealthy(ensemble, 3)));
+            ensemble.assertNoMemberAcceptsPlaintext();
             var first = new AtomicReference<@Nullable X509Certificate>();
             Await.until(
                     "an answer by TLS",
-                    Scenario.TIMEOUT,
                     () -> {
                         try {
                             first.set(shown(forClients));
@@ -103,7 +94,7 @@ class TlsIT {
                             return e.toString();
                         }
                     });
-            story.report().say("a client spoke TLS and was answered");
+            story.say("a client spoke TLS and was answered");
             clientsRejected(forClients);
             membersRejected(peers);
             impostorRejected();
@@ -146,7 +137,6 @@ class TlsIT {
         private static void greeted(TlsProbe caller, int port) {
             Await.until(
                     "the right certificate to be accepted",
-                    Scenario.TIMEOUT,
                     () -> greets(caller, port) ? "" : "it is not");
         }
 
@@ -163,8 +153,7 @@ class TlsIT {
                 String answer = caller(forClients, null).requestInPlaintext(NAME + "-0", port);
                 assertFalse(answer.contains("Zookeeper"), answer);
             }
-            story.report()
-                    .say("clients refused: with a foreign certificate, and without TLS at all");
+            story.say("clients refused: with a foreign certificate, and without TLS at all");
         }
 
         private void membersRejected(Map<String, String> peers) throws IOException {
@@ -175,22 +164,16 @@ class TlsIT {
             assertFalse(greets(caller(peers, null), PEER_PORT), "no certificate");
             greeted(caller(peers, peers), PEER_PORT);
             assertEquals("", caller(peers, null).requestInPlaintext(NAME + "-0", PEER_PORT));
-            story.report()
-                    .say(
-                            "refused at the members' port: a foreign certificate, none, and no TLS"
-                                    + " at all");
+            story.say(
+                    "refused at the members' port: a foreign certificate, none, and no TLS"
+                            + " at all");
         }
 
         /// Starts a pod with the image, configuration and trusted CA of a member, but with a
         /// certificate for another name.
         private void impostorRejected() {
             secret("impostor", ca.sign(OUTSIDER));
-            Pod member =
-                    story.client()
-                            .pods()
-                            .inNamespace(story.namespace())
-                            .withName(NAME + "-1")
-                            .require();
+            Pod member = story.object(Pod.class, NAME + "-1").require();
             PodSpec spec =
                     new PodSpecBuilder(member.getSpec())
                             .withNodeName(null)
@@ -223,29 +206,18 @@ class TlsIT {
             // member.
             story.faults().deleteAtOnce(NAME + "-1");
             rejected("the certificate of member 2 is for " + OUTSIDER);
-            story.client()
-                    .pods()
-                    .inNamespace(story.namespace())
-                    .withName("impostor")
-                    .withGracePeriod(0)
-                    .delete();
-            Await.until(
-                    "the ensemble to be healthy again",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.missingForHealth(3));
+            story.object(Pod.class, "impostor").withGracePeriod(0).delete();
+            Await.until("the ensemble to be healthy again", () -> ensemble.missingForHealth(3));
             assertEquals(3, ensemble.voters());
-            story.report().say("a pod with a certificate for another name was refused as a member");
+            story.say("a pod with a certificate for another name was refused as a member");
         }
 
         /// Waits until the impostor logs why the others reject it.
         private void rejected(String why) {
-            Await.until(
+            Await.untilContains(
                     "the false member to log: " + why,
-                    Scenario.TIMEOUT,
-                    () -> {
-                        String log = story.kubectl("logs", "impostor");
-                        return log.contains(why) ? "" : "its log: " + log;
-                    });
+                    why,
+                    () -> story.kubectl("logs", "impostor"));
         }
 
         private void renew(X509Certificate first, Clients clients) {
@@ -256,7 +228,6 @@ class TlsIT {
             Duration took =
                     Await.until(
                             "the renewed certificate",
-                            Scenario.TIMEOUT,
                             () -> {
                                 try {
                                     return shown(next).equals(first) ? "the old one is shown" : "";
@@ -264,11 +235,8 @@ class TlsIT {
                                     return e.toString();
                                 }
                             });
-            story.report().say("renewed certificates are in use after " + Report.seconds(took));
-            Await.until(
-                    "the ensemble to be healthy again",
-                    Scenario.TIMEOUT,
-                    () -> ensemble.missingForHealth(3));
+            story.say("renewed certificates are in use after " + Report.seconds(took));
+            Await.until("the ensemble to be healthy again", () -> ensemble.missingForHealth(3));
             clients.awaitProgress();
             assertEquals(uids, ensemble.uids(), "no member restarts");
             assertEquals(0, clients.failed(), "failed requests");

@@ -11,6 +11,7 @@ import dev.ensemble.e2e.harness.Scenario;
 import dev.ensemble.e2e.harness.ScenarioExtension;
 
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Service;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,8 +39,7 @@ class TwoVolumesIT {
     @Test
     void volumesAreLostAndGrowSeparately(Scenario story) {
         EnsembleView ensemble = story.apply("orders", SPEC);
-        story.report()
-                .say("two volumes each: " + Report.seconds(story.awaitHealthy(ensemble, MEMBERS)));
+        story.say("two volumes each: " + Report.seconds(story.awaitHealthy(ensemble, MEMBERS)));
         var steps = new Steps(story, ensemble);
         try (Clients clients = story.clients(ensemble)) {
             steps.lose("snapshots", clients);
@@ -57,14 +57,9 @@ class TwoVolumesIT {
         /// Deletes one of a follower's two PVCs. The member cannot use the other volume alone and
         /// gets all data from the leader.
         void lose(String template, Clients clients) {
-            String leader = ensemble.leader();
-            String pod =
-                    ensemble.uids().keySet().stream()
-                            .filter(each -> !each.equals(leader))
-                            .findFirst()
-                            .orElseThrow();
+            String pod = ensemble.followers().getFirst();
             String pvc = template + "-" + pod;
-            String incarnation = incarnation(pod);
+            String incarnation = ensemble.incarnation(pod);
             String uid = ensemble.uid(pod);
             var pvcs = story.client().persistentVolumeClaims().inNamespace(story.namespace());
             String volume = pvcs.withName(pvc).require().getMetadata().getUid();
@@ -72,7 +67,6 @@ class TwoVolumesIT {
             story.faults().delete(pod);
             Await.until(
                     pod + " with another volume",
-                    Scenario.TIMEOUT,
                     () -> {
                         var now = pvcs.withName(pvc).get();
                         boolean another = now != null && !now.getMetadata().getUid().equals(volume);
@@ -80,12 +74,9 @@ class TwoVolumesIT {
                     });
             Duration took = story.awaitHealthy(ensemble, MEMBERS);
             clients.awaitProgress();
-            assertNotEquals(incarnation, incarnation(pod), "the member has a new incarnation");
-            story.report().say("%s lost, healthy after %s".formatted(pvc, Report.seconds(took)));
-        }
-
-        private String incarnation(String pod) {
-            return ensemble.memberStatus(pod).path("identity").path("incarnation").asText();
+            assertNotEquals(
+                    incarnation, ensemble.incarnation(pod), "the member has a new incarnation");
+            story.say("%s lost, healthy after %s".formatted(pvc, Report.seconds(took)));
         }
 
         /// Grows one kind of volume. No member may restart.
@@ -96,43 +87,26 @@ class TwoVolumesIT {
                     Stream.of(log, log, log, snapshots, snapshots, snapshots)
                             .map(Quantity::new)
                             .toList();
-            Await.until(
-                    "volumes of %s and %s".formatted(log, snapshots),
-                    Scenario.TIMEOUT,
-                    () -> {
-                        List<Quantity> sizes = story.volumeSizes();
-                        return sizes.equals(wanted) ? "" : sizes.toString();
-                    });
+            story.awaitVolumeSizes(wanted, Scenario.TIMEOUT);
             Duration took = story.awaitHealthy(ensemble, MEMBERS);
             assertEquals(before, ensemble.uids(), "no member restarts");
-            story.report()
-                    .say(
-                            "volumes of %s and %s, healthy after %s"
-                                    .formatted(log, snapshots, Report.seconds(took)));
+            story.say(
+                    "volumes of %s and %s, healthy after %s"
+                            .formatted(log, snapshots, Report.seconds(took)));
         }
 
         /// Clients connect to the nodes' addresses while the spec has an external listener.
         void clientsFromOutside() {
             Map<String, String> before = ensemble.uids();
             ensemble.setSpecField("listeners", "{\"external\":{\"type\":\"NodePort\"}}");
-            Await.until(
-                    "addresses", Scenario.TIMEOUT, () -> external().isEmpty() ? "none yet" : "");
-            try (Clients clients = story.clients(external(), Clients.Options.PLAIN)) {
-                clients.awaitProgress();
-                clients.finishAndCheck();
-            }
-            story.report().say("clients connected to " + external());
+            Await.until("addresses", () -> external().isEmpty() ? "none yet" : "");
+            story.checkClients(external());
+            story.say("clients connected to " + external());
             ensemble.setSpecField("listeners", "{\"external\":{\"type\":\"None\"}}");
             Await.until(
                     "no Service for them",
-                    Scenario.TIMEOUT,
                     () ->
-                            story.client()
-                                                    .services()
-                                                    .inNamespace(story.namespace())
-                                                    .withName(ensemble.name() + "-external")
-                                                    .get()
-                                            == null
+                            story.object(Service.class, ensemble.name() + "-external").get() == null
                                     ? external()
                                     : "it is there");
             assertEquals(before, ensemble.uids(), "no member restarts");

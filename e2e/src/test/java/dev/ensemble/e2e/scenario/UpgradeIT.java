@@ -101,7 +101,7 @@ class UpgradeIT {
     void resourcesOfThePreviousReleaseLiveOn(Scenario story) {
         PreviousRelease previous = PreviousRelease.require(story.settings());
         story.operator().install(previous);
-        story.report().say("operator of release " + previous.version());
+        story.say("operator of release " + previous.version());
         story.applyYaml(RESOURCES);
         var steps = new Steps(story, previous.version());
         steps.awaitAllHealthy();
@@ -142,7 +142,6 @@ class UpgradeIT {
             story.operator().install();
             Await.until(
                     "today's operator to have seen all ensembles",
-                    Scenario.TIMEOUT,
                     () ->
                             statefulSets().stream()
                                             .allMatch(each ->
@@ -169,7 +168,7 @@ class UpgradeIT {
             story.applyYaml(RESOURCES);
             story.kubectl(
                     "label", "ensemble,ensemblebackup,ensemblebackupschedule", "--all", "seen=1");
-            story.report().say("operator upgraded: no member restarted");
+            story.say("operator upgraded: no member restarted");
         }
 
         /// Upgrades the members to the new server, downgrades them, and upgrades them again.
@@ -184,14 +183,13 @@ class UpgradeIT {
                 Duration took = ensemble.awaitRollout("the members to run " + version, before, 3);
                 clients.awaitProgress();
                 assertEquals(version, ensemble.status().at("/version/current").asText());
-                story.report()
-                        .say(
-                                "all members run %s after %s; %d connections ended and %d requests failed meanwhile"
-                                        .formatted(
-                                                version,
-                                                Report.seconds(took),
-                                                clients.disconnects() - closed,
-                                                clients.failed() - failed));
+                story.say(
+                        "all members run %s after %s; %d connections ended and %d requests failed meanwhile"
+                                .formatted(
+                                        version,
+                                        Report.seconds(took),
+                                        clients.disconnects() - closed,
+                                        clients.failed() - failed));
             }
         }
 
@@ -199,10 +197,7 @@ class UpgradeIT {
         void upgradeWithTls() {
             EnsembleView ensemble = view("secure");
             Path trusted = story.directory().resolve("trusted.pem");
-            Certificates.trust(
-                    trusted,
-                    story.kubectl(
-                            "get", "configmap", "secure-ca", "-o", "jsonpath={.data.ca\\.crt}"));
+            Certificates.trust(trusted, story.field("configmap/secure-ca", "{.data.ca\\.crt}"));
             try (Clients clients =
                     story.clients(ensemble, new Clients.Options(Clients.SESSION_MILLIS, trusted))) {
                 Map<String, String> before = ensemble.requestRestart();
@@ -212,13 +207,12 @@ class UpgradeIT {
             }
             assertEquals(
                     story.settings().version(), ensemble.status().at("/version/current").asText());
-            story.report().say("a requested restart brought today's server");
+            story.say("a requested restart brought today's server");
         }
 
         void awaitPhase(String kind, String name, String phase) {
             Await.until(
                     "%s %s to be %s".formatted(kind, name, phase),
-                    Scenario.TIMEOUT,
                     () -> {
                         String now = field(kind, name, "phase");
                         return now.equals(phase) ? "" : "it is " + now;
@@ -230,7 +224,6 @@ class UpgradeIT {
             String before = field("EnsembleBackupSchedule", "often", "lastComplete");
             Await.until(
                     "a backup of the schedule",
-                    Scenario.TIMEOUT,
                     () -> {
                         String now = field("EnsembleBackupSchedule", "often", "lastComplete");
                         return now.equals(before) ? "the last one is '%s'".formatted(now) : "";
@@ -252,12 +245,7 @@ class UpgradeIT {
         }
 
         private List<StatefulSet> statefulSets() {
-            return story.client()
-                    .apps()
-                    .statefulSets()
-                    .inNamespace(story.namespace())
-                    .list()
-                    .getItems();
+            return story.list(StatefulSet.class);
         }
 
         private Map<String, Long> generations() {

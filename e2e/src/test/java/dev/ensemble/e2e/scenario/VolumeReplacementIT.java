@@ -52,24 +52,18 @@ class VolumeReplacementIT {
     private static void replaceOnRequest(Scenario story, EnsembleView ensemble) {
         Map<String, String> before = ensemble.uids();
         String leader = ensemble.leader();
-        var pvc =
-                story.client()
-                        .persistentVolumeClaims()
-                        .inNamespace(story.namespace())
-                        .withName("data-" + leader);
+        var pvc = story.object(PersistentVolumeClaim.class, "data-" + leader);
         String uid = pvc.require().getMetadata().getUid();
         story.kubectl("annotate", "pvc", "data-" + leader, "ensemble.dev/replace=true");
         Await.until(
                 "a new PVC for " + leader,
-                Scenario.TIMEOUT,
                 () -> {
                     PersistentVolumeClaim now = pvc.get();
                     return now != null && !uid.equals(now.getMetadata().getUid()) ? "" : "not yet";
                 });
-        story.report()
-                .say(
-                        "one volume replaced, healthy after "
-                                + Report.seconds(story.awaitHealthy(ensemble, MEMBERS)));
+        story.say(
+                "one volume replaced, healthy after "
+                        + Report.seconds(story.awaitHealthy(ensemble, MEMBERS)));
         assertEquals(
                 MEMBERS - 1, ensemble.unchangedPods(before).size(), "no other member restarts");
         assertEquals("shop", pvc.require().getMetadata().getLabels().get("cost-center"));
@@ -78,16 +72,9 @@ class VolumeReplacementIT {
     private static void shrink(Scenario story, EnsembleView ensemble) {
         ensemble.setSpecField("storage", "{\"allowReplacement\":true,\"log\":{\"size\":\"1Gi\"}}");
         List<Quantity> wanted = Collections.nCopies(MEMBERS, new Quantity("1Gi"));
-        Await.until(
-                "volumes of 1Gi",
-                Scenario.ROLLOUT_TIMEOUT,
-                () -> {
-                    List<Quantity> sizes = story.volumeSizes();
-                    return sizes.equals(wanted) ? "" : sizes.toString();
-                });
-        story.report()
-                .say(
-                        "all volumes replaced, healthy after "
-                                + Report.seconds(story.awaitHealthy(ensemble, MEMBERS)));
+        story.awaitVolumeSizes(wanted, Scenario.ROLLOUT_TIMEOUT);
+        story.say(
+                "all volumes replaced, healthy after "
+                        + Report.seconds(story.awaitHealthy(ensemble, MEMBERS)));
     }
 }

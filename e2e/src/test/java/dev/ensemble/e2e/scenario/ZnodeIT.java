@@ -66,7 +66,7 @@ class ZnodeIT {
         run(story, search, "create /second x");
         String rejected = run(story, search, "create /third x");
         assertTrue(rejected.toLowerCase(java.util.Locale.ROOT).contains("quota"), rejected);
-        story.report().say("two applications do not see each other, and have a quota");
+        story.say("two applications do not see each other, and have a quota");
 
         replacePassword(story, search);
         delete(story, search, shop);
@@ -77,16 +77,14 @@ class ZnodeIT {
         story.kubectl("delete", "secret", "search-znode");
         var took =
                 Await.until(
-                        "another password",
-                        Scenario.TIMEOUT,
-                        () -> find(story, "search") == null ? "no Secret" : "");
+                        "another password", () -> find(story, "search") == null ? "no Secret" : "");
         Map<String, String> after = secret(story, "search");
         assertNotEquals(before.get("password"), after.get("password"));
         for (Map<String, String> each : java.util.List.of(before, after)) {
             String answer = run(story, each, "get /configs");
             assertTrue(answer.contains("hello"), answer);
         }
-        story.report().say("old and new password are valid after " + Report.seconds(took));
+        story.say("old and new password are valid after " + Report.seconds(took));
     }
 
     private static void delete(
@@ -110,25 +108,16 @@ class ZnodeIT {
         String entry = "{\"namespace\": \"%s\", \"name\": \"search\"}".formatted(story.namespace());
         story.kubectl("patch", "ens", "orders", "--type=merge", "-p", patch.formatted(entry));
         var took =
-                Await.until(
+                Await.untilContains(
                         "the revocation",
-                        Scenario.TIMEOUT,
-                        () -> {
-                            String answer = run(story, retained, "get /configs");
-                            return answer.contains("Insufficient permission")
-                                    ? ""
-                                    : "got: " + answer;
-                        });
-        story.report().say("a retained tenant is revoked after " + Report.seconds(took));
+                        "Insufficient permission",
+                        () -> run(story, retained, "get /configs"));
+        story.say("a retained tenant is revoked after " + Report.seconds(took));
         story.kubectl("patch", "ens", "orders", "--type=merge", "-p", patch.formatted(""));
     }
 
     private static Secret find(Scenario story, String name) {
-        return story.client()
-                .secrets()
-                .inNamespace(story.namespace())
-                .withName(name + "-znode")
-                .get();
+        return story.object(Secret.class, name + "-znode").get();
     }
 
     private static Map<String, String> secret(Scenario story, String name) {
