@@ -6,7 +6,6 @@ import dev.ensemble.operator.api.Kerberos;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -70,20 +69,13 @@ final class KerberosFiles {
                                 .withKey(kerberos.keytabKey())
                                 .withPath(KEYTAB)
                                 .endItem()
-                                .withDefaultMode(0440)
+                                .withDefaultMode(Volumes.READABLE_BY_GROUP)
                                 .endSecret()
                                 .build());
     }
 
     /// The whole directory is mounted, since the kubelet does not update a `subPath`.
     static List<VolumeMount> mounts(EnsembleSpec spec) {
-        return of(spec) == null
-                ? List.of()
-                : List.of(
-                        new VolumeMountBuilder()
-                                .withName(VOLUME)
-                                .withMountPath(DIRECTORY)
-                                .withReadOnly(true)
-                                .build());
+        return of(spec) == null ? List.of() : List.of(Volumes.readOnlyMount(VOLUME, DIRECTORY));
     }
 }

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +24,7 @@ public final class MemberVolumes {
             context.spec()
                     .storage()
                     .sizes()
-                    .forEach((kind, size) ->
-                            volumes.add(
-                                    new VolumeBuilder()
-                                            .withName(kind.template())
-                                            .withNewEmptyDir()
-                                            .withSizeLimit(new Quantity(size))
-                                            .endEmptyDir()
-                                            .build()));
+                    .forEach((kind, size) -> volumes.add(Volumes.emptyDir(kind.template(), size)));
         }
         return volumes;
     }
@@ -53,21 +45,12 @@ public final class MemberVolumes {
                         .withSizeLimit(new Quantity("1Mi"))
                         .endEmptyDir()
                         .build(),
-                new VolumeBuilder()
-                        .withName("tmp")
-                        .withNewEmptyDir()
-                        .withSizeLimit(new Quantity("64Mi"))
-                        .endEmptyDir()
-                        .build());
+                Volumes.emptyDir("tmp", "64Mi"));
     }
 
     public static List<VolumeMount> dataMounts(EnsembleSpec spec) {
         return spec.storage().volumes().keySet().stream()
-                .map(each ->
-                        new VolumeMountBuilder()
-                                .withName(each.template())
-                                .withMountPath(each.path())
-                                .build())
+                .map(each -> Volumes.mount(each.template(), each.path()))
                 .toList();
     }
 

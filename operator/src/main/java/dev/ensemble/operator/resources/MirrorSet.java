@@ -9,7 +9,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.VolumeProjection;
 import io.fabric8.kubernetes.api.model.VolumeProjectionBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -35,7 +34,6 @@ public final class MirrorSet {
     private static final String DIRECTORY = "/etc/zookeeper-tls/";
     private static final String SASL = "zookeeper-sasl";
     private static final String SASL_DIRECTORY = "/etc/zookeeper-sasl/";
-    private static final int READABLE_BY_GROUP = 0440;
 
     private MirrorSet() {}
 
@@ -76,14 +74,7 @@ public final class MirrorSet {
             mount(pod, server, files(tls), DIRECTORY + tls.secretName());
         }
         if (sasl != null) {
-            Volume files =
-                    new VolumeBuilder()
-                            .withName(SASL)
-                            .withNewSecret()
-                            .withSecretName(sasl.secretName())
-                            .withDefaultMode(READABLE_BY_GROUP)
-                            .endSecret()
-                            .build();
+            Volume files = Volumes.secret(SASL, sasl.secretName());
             mount(pod, server, files, SASL_DIRECTORY + sasl.secretName());
         }
         return set;
@@ -92,13 +83,7 @@ public final class MirrorSet {
     private static void mount(PodSpec pod, Container server, Volume volume, String path) {
         pod.setVolumes(with(pod.getVolumes(), volume));
         server.setVolumeMounts(
-                with(
-                        server.getVolumeMounts(),
-                        new VolumeMountBuilder()
-                                .withName(volume.getName())
-                                .withMountPath(path)
-                                .withReadOnly(true)
-                                .build()));
+                with(server.getVolumeMounts(), Volumes.readOnlyMount(volume.getName(), path)));
     }
 
     /// @param hasKrb5Conf whether the member has a `krb5.conf`. A process can have only one
@@ -184,7 +169,7 @@ public final class MirrorSet {
         return new VolumeBuilder()
                 .withName(TLS)
                 .withNewProjected()
-                .withDefaultMode(READABLE_BY_GROUP)
+                .withDefaultMode(Volumes.READABLE_BY_GROUP)
                 .withSources(sources)
                 .endProjected()
                 .build();

@@ -8,7 +8,6 @@ import dev.ensemble.operator.api.VolumeKind;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -16,9 +15,7 @@ import io.fabric8.kubernetes.api.model.SecretBuilder;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -335,16 +332,10 @@ public record RenderContext(
 
     /// Returns a Secret of this ensemble with these entries.
     public Secret secret(String object, Map<String, String> entries) {
-        Map<String, String> data = new LinkedHashMap<>();
-        entries.forEach((key, value) ->
-                data.put(
-                        key,
-                        Base64.getEncoder()
-                                .encodeToString(value.getBytes(StandardCharsets.UTF_8))));
         return new SecretBuilder()
                 .withMetadata(metadata(object))
                 .withType("Opaque")
-                .withData(data)
+                .withData(ZnodeSecret.encoded(entries))
                 .build();
     }
 
@@ -421,14 +412,7 @@ public record RenderContext(
                 .withNamespace(namespace)
                 .withLabels(Labels.all(name))
                 .withAnnotations(annotations.isEmpty() ? null : annotations)
-                .addNewOwnerReference()
-                .withApiVersion(HasMetadata.getApiVersion(Ensemble.class))
-                .withKind(Ensemble.class.getSimpleName())
-                .withName(name)
-                .withUid(uid)
-                .withController(true)
-                .withBlockOwnerDeletion(false)
-                .endOwnerReference()
+                .withOwnerReferences(OwnerReferences.to(Ensemble.class, name, uid))
                 .build();
     }
 

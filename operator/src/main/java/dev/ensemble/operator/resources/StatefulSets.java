@@ -31,7 +31,6 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 
@@ -50,6 +49,8 @@ import java.util.Objects;
 /// The pod template contains nothing that depends on the membership, the bootstrap record or the
 /// number of members: a change of the template restarts the members.
 public final class StatefulSets {
+    public static final String TERMINATION_LOG = "/dev/termination-log";
+
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
     private static final long NON_ROOT_ID = 65532;
@@ -238,14 +239,29 @@ public final class StatefulSets {
                 .build();
     }
 
+    /// Returns an unprivileged container with the server's image, for a member or a Job.
+    public static ContainerBuilder serverContainer(RenderContext context) {
+        return new ContainerBuilder()
+                .withImage(context.image())
+                .withImagePullPolicy(context.pullPolicy())
+                .withNewSecurityContext()
+                .withAllowPrivilegeEscalation(false)
+                .withReadOnlyRootFilesystem(true)
+                .withRunAsNonRoot(true)
+                .withNewCapabilities()
+                .withDrop("ALL")
+                .endCapabilities()
+                .endSecurityContext()
+                .withTerminationMessagePath(TERMINATION_LOG)
+                .withTerminationMessagePolicy("FallbackToLogsOnError");
+    }
+
     private static Container container(RenderContext context, MemberSet set)
             throws InvalidSpecException {
         int templateVersion = context.defaults().podDefaults().templateVersion();
         ResourceRequirements resources = ContainerResources.of(context.spec(), templateVersion);
-        return new ContainerBuilder()
+        return serverContainer(context)
                 .withName("server")
-                .withImage(context.image())
-                .withImagePullPolicy(context.pullPolicy())
                 .withArgs(arguments(context, set))
                 .withEnv(
                         podIndex(),
@@ -269,28 +285,11 @@ public final class StatefulSets {
                 .endPreStop()
                 .endLifecycle()
                 .withResources(resources)
-                .withNewSecurityContext()
-                .withAllowPrivilegeEscalation(false)
-                .withReadOnlyRootFilesystem(true)
-                .withRunAsNonRoot(true)
-                .withNewCapabilities()
-                .withDrop("ALL")
-                .endCapabilities()
-                .endSecurityContext()
-                .withTerminationMessagePath("/dev/termination-log")
-                .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .withVolumeMounts(MemberVolumes.dataMounts(context.spec()))
                 .addToVolumeMounts(
-                        new VolumeMountBuilder()
-                                .withName("config")
-                                .withMountPath("/etc/ensemble")
-                                .withReadOnly(true)
-                                .build(),
-                        new VolumeMountBuilder()
-                                .withName("run")
-                                .withMountPath("/run/ensemble")
-                                .build(),
-                        new VolumeMountBuilder().withName("tmp").withMountPath("/tmp").build())
+                        Volumes.readOnlyMount("config", "/etc/ensemble"),
+                        Volumes.mount("run", "/run/ensemble"),
+                        Volumes.mount("tmp", "/tmp"))
                 .addAllToVolumeMounts(TlsFiles.mounts(context, set.name()))
                 .addAllToVolumeMounts(SuperUserFiles.mounts(context.spec()))
                 .addAllToVolumeMounts(KerberosFiles.mounts(context.spec()))

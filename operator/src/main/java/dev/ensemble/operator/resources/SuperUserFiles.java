@@ -5,7 +5,6 @@ import dev.ensemble.operator.api.EnsembleSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,20 +40,13 @@ final class SuperUserFiles {
                                 .withNewSecret()
                                 .withSecretName(secret)
                                 .withOptional(true)
-                                .withDefaultMode(0440)
+                                .withDefaultMode(Volumes.READABLE_BY_GROUP)
                                 .endSecret()
                                 .build());
     }
 
     static List<VolumeMount> mounts(EnsembleSpec spec) {
-        return secret(spec) == null
-                ? List.of()
-                : List.of(
-                        new VolumeMountBuilder()
-                                .withName(VOLUME)
-                                .withMountPath(DIRECTORY)
-                                .withReadOnly(true)
-                                .build());
+        return secret(spec) == null ? List.of() : List.of(Volumes.readOnlyMount(VOLUME, DIRECTORY));
     }
 
     private static @Nullable String secret(EnsembleSpec spec) {

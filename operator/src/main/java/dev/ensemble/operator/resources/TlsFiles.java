@@ -7,9 +7,7 @@ import dev.ensemble.operator.api.TlsStage;
 
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -124,15 +122,7 @@ final class TlsFiles {
         if (needsPassword(context)) {
             secrets.put(PASSWORD, Labels.keyPasswords(context.name()));
         }
-        secrets.forEach((name, secret) ->
-                volumes.add(
-                        new VolumeBuilder()
-                                .withName("tls-" + name)
-                                .withNewSecret()
-                                .withSecretName(secret)
-                                .withDefaultMode(0440)
-                                .endSecret()
-                                .build()));
+        secrets.forEach((name, secret) -> volumes.add(Volumes.secret("tls-" + name, secret)));
         return volumes;
     }
 
@@ -140,19 +130,18 @@ final class TlsFiles {
     static List<VolumeMount> mounts(RenderContext context, String set) {
         List<VolumeMount> mounts = new ArrayList<>();
         for (String name : secrets(context).keySet()) {
-            mounts.add(mount(name).build());
+            mounts.add(mount(name));
         }
         if (needsPassword(context)) {
-            mounts.add(mount(PASSWORD).withSubPathExpr(set + "-$(POD_INDEX)").build());
+            VolumeMount password = mount(PASSWORD);
+            password.setSubPathExpr(set + "-$(POD_INDEX)");
+            mounts.add(password);
         }
         return mounts;
     }
 
-    private static VolumeMountBuilder mount(String name) {
-        return new VolumeMountBuilder()
-                .withName("tls-" + name)
-                .withMountPath(DIRECTORY + name)
-                .withReadOnly(true);
+    private static VolumeMount mount(String name) {
+        return Volumes.readOnlyMount("tls-" + name, DIRECTORY + name);
     }
 
     private static boolean needsPassword(RenderContext context) {

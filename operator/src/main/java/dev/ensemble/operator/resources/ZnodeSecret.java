@@ -7,7 +7,6 @@ import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.EnsembleZnode;
 import dev.ensemble.operator.api.Labels;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -143,14 +142,7 @@ public final class ZnodeSecret {
                                         password.since().toString(),
                                         ROTATED_AT,
                                         password.rotatedAt()))
-                .addNewOwnerReference()
-                .withApiVersion(HasMetadata.getApiVersion(EnsembleZnode.class))
-                .withKind(EnsembleZnode.class.getSimpleName())
-                .withName(resource.getMetadata().getName())
-                .withUid(resource.getMetadata().getUid())
-                .withController(true)
-                .withBlockOwnerDeletion(false)
-                .endOwnerReference()
+                .withOwnerReferences(OwnerReferences.to(resource))
                 .endMetadata()
                 .withType("Opaque")
                 .withData(encoded(entries(resource, ensemble, path, password, trusted)))
@@ -224,7 +216,7 @@ public final class ZnodeSecret {
                 && status.certificates().stream().anyMatch(each -> each.use().equals("clients"));
     }
 
-    private static Map<String, String> encoded(Map<String, String> entries) {
+    static Map<String, String> encoded(Map<String, String> entries) {
         Map<String, String> data = new LinkedHashMap<>();
         entries.forEach((key, value) ->
                 data.put(key, Base64.getEncoder().encodeToString(value.getBytes(UTF_8))));

@@ -11,9 +11,9 @@ import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.plan.BackupPlan;
 import dev.ensemble.operator.plan.Cron;
 import dev.ensemble.operator.plan.Readiness;
+import dev.ensemble.operator.resources.OwnerReferences;
 import dev.ensemble.operator.status.ReadyConditions;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -234,14 +234,7 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
                         .withName(schedule + "-" + NAME_SUFFIX.format(due))
                         .withNamespace(resource.getMetadata().getNamespace())
                         .addToLabels(SCHEDULE_LABEL, schedule)
-                        .addNewOwnerReference()
-                        .withApiVersion(HasMetadata.getApiVersion(EnsembleBackupSchedule.class))
-                        .withKind(EnsembleBackupSchedule.class.getSimpleName())
-                        .withName(schedule)
-                        .withUid(resource.getMetadata().getUid())
-                        .withController(true)
-                        .withBlockOwnerDeletion(false)
-                        .endOwnerReference()
+                        .withOwnerReferences(OwnerReferences.to(resource))
                         .build());
         backup.setSpec(
                 new EnsembleBackupSpec(

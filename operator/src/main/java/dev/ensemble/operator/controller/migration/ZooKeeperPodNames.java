@@ -2,8 +2,8 @@ package dev.ensemble.operator.controller.migration;
 
 import dev.ensemble.operator.api.EnsembleMigration;
 import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.resources.OwnerReferences;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
@@ -170,14 +170,7 @@ record ZooKeeperPodNames(KubernetesClient client) {
                 .withNamespace(migration.getMetadata().getNamespace())
                 .addToLabels(SERVICE, names.service())
                 .addToLabels(MANAGED_BY, Labels.MANAGER)
-                .addNewOwnerReference()
-                .withApiVersion(HasMetadata.getApiVersion(EnsembleMigration.class))
-                .withKind(EnsembleMigration.class.getSimpleName())
-                .withName(migration.getMetadata().getName())
-                .withUid(migration.getMetadata().getUid())
-                .withController(true)
-                .withBlockOwnerDeletion(false)
-                .endOwnerReference()
+                .withOwnerReferences(OwnerReferences.to(migration))
                 .endMetadata()
                 .withAddressType(members.getFirst().contains(":") ? "IPv6" : "IPv4")
                 .withEndpoints(endpoints)

@@ -7,22 +7,21 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.resources.ContainerResources;
 import dev.ensemble.operator.resources.ExtraMetadata;
 import dev.ensemble.operator.resources.InvalidSpecException;
+import dev.ensemble.operator.resources.OwnerReferences;
 import dev.ensemble.operator.resources.PodDefaults;
 import dev.ensemble.operator.resources.PodOverrides;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.StatefulSets;
-import dev.ensemble.operator.resources.ZooCfg;
+import dev.ensemble.operator.resources.Volumes;
 
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.ContainerBuilder;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 
@@ -46,7 +45,7 @@ public final class BackupJob {
     public static final String BACKUP_CONTAINER = "backup";
 
     private static final String WORK_DIRECTORY = "/work";
-    static final String TERMINATION_LOG = "/dev/termination-log";
+    static final String TERMINATION_LOG = StatefulSets.TERMINATION_LOG;
     private static final int HOURS_PER_DAY = 24;
     private static final int RETRIES = 2;
     private static final long DEADLINE_SECONDS = 3600;
@@ -71,65 +70,34 @@ public final class BackupJob {
         labels.put("app.kubernetes.io/managed-by", Labels.MANAGER);
         labels.put(LABEL, name);
         BackupStorage storage = storage(spec);
-        Job job =
-                new JobBuilder()
-                        .withNewMetadata()
+        Container secret =
+                container(
+                        context,
+                        SECRET_CONTAINER,
+                        List.of(
+                                "backup-secret",
+                                WORK_DIRECTORY + "/secret",
+                                "--report",
+                                TERMINATION_LOG),
+                        List.of(Volumes.mount("work", WORK_DIRECTORY)));
+        Container command =
+                container(
+                        context, BACKUP_CONTAINER, arguments(name, spec, context), mounts(storage));
+        PodSpecBuilder pod =
+                podSpec(context)
+                        .withInitContainers(secret)
+                        .withContainers(command)
+                        .withVolumes(Volumes.emptyDir("work", null), Volumes.emptyDir("tmp", null))
+                        .addAllToVolumes(storage.volumes());
+        ObjectMeta metadata =
+                new ObjectMetaBuilder()
                         .withName(name)
                         .withNamespace(context.namespace())
                         .withLabels(labels)
-                        .addNewOwnerReference()
-                        .withApiVersion(HasMetadata.getApiVersion(EnsembleBackup.class))
-                        .withKind(EnsembleBackup.class.getSimpleName())
-                        .withName(name)
-                        .withUid(backup.getMetadata().getUid())
-                        .withController(true)
-                        .withBlockOwnerDeletion(false)
-                        .endOwnerReference()
-                        .endMetadata()
-                        .withNewSpec()
-                        .withBackoffLimit(RETRIES)
-                        .withActiveDeadlineSeconds(DEADLINE_SECONDS)
-                        .withNewTemplate()
-                        .withMetadata(podMetadata(context, labels))
-                        .withSpec(
-                                PodOverrides.ofJob(
-                                        context.spec(),
-                                        podSpec(context)
-                                                .withInitContainers(
-                                                        container(
-                                                                context,
-                                                                SECRET_CONTAINER,
-                                                                List.of(
-                                                                        "backup-secret",
-                                                                        WORK_DIRECTORY + "/secret",
-                                                                        "--report",
-                                                                        TERMINATION_LOG),
-                                                                List.of(
-                                                                        mount(
-                                                                                "work",
-                                                                                WORK_DIRECTORY))))
-                                                .withContainers(
-                                                        container(
-                                                                context,
-                                                                BACKUP_CONTAINER,
-                                                                arguments(name, spec, context),
-                                                                mounts(storage)))
-                                                .addNewVolume()
-                                                .withName("work")
-                                                .withNewEmptyDir()
-                                                .endEmptyDir()
-                                                .endVolume()
-                                                .addNewVolume()
-                                                .withName("tmp")
-                                                .withNewEmptyDir()
-                                                .endEmptyDir()
-                                                .endVolume()
-                                                .addAllToVolumes(storage.volumes())
-                                                .build()))
-                        .endTemplate()
-                        .endSpec()
+                        .withOwnerReferences(OwnerReferences.to(backup))
                         .build();
-        job.setMetadata(ExtraMetadata.of(context.spec()).addTo(job.getMetadata()));
+        Job job =
+                job(context, ExtraMetadata.of(context.spec()).addTo(metadata), labels, pod.build());
         Affinity affinity = job.getSpec().getTemplate().getSpec().getAffinity();
         if (affinity != null) {
             // An anti-affinity rule that keeps members apart would leave no node for the backup
@@ -151,10 +119,22 @@ public final class BackupJob {
                         StatefulSets.securityContext(context, PodDefaults.NEWEST_TEMPLATE));
     }
 
-    /// Returns the metadata of a Job's pods.
-    static ObjectMeta podMetadata(RenderContext context, Map<String, String> labels) {
-        return ExtraMetadata.ofPods(context.spec())
-                .addTo(new ObjectMetaBuilder().withLabels(labels).build());
+    /// Returns a Job whose pod has the user's changes and these labels.
+    static Job job(
+            RenderContext context, ObjectMeta metadata, Map<String, String> labels, PodSpec pod)
+            throws InvalidSpecException {
+        ObjectMeta podMetadata = new ObjectMetaBuilder().withLabels(labels).build();
+        return new JobBuilder()
+                .withMetadata(metadata)
+                .withNewSpec()
+                .withBackoffLimit(RETRIES)
+                .withActiveDeadlineSeconds(DEADLINE_SECONDS)
+                .withNewTemplate()
+                .withMetadata(ExtraMetadata.ofPods(context.spec()).addTo(podMetadata))
+                .withSpec(PodOverrides.ofJob(context.spec(), pod))
+                .endTemplate()
+                .endSpec()
+                .build();
     }
 
     private static BackupStorage storage(EnsembleBackupSpec spec) {
@@ -166,21 +146,8 @@ public final class BackupJob {
     /// serves the backup is chosen only when the pod runs.
     private static List<String> arguments(
             String name, EnsembleBackupSpec spec, RenderContext context) {
-        List<ZooCfg.Server> servers =
-                new ArrayList<>(
-                        ZooCfg.voters(
-                                context.name(),
-                                context.namespace(),
-                                context.spec().firstMyid(),
-                                context.size()));
-        servers.addAll(
-                ZooCfg.observers(
-                        context.name(),
-                        context.namespace(),
-                        context.spec().observers().firstMyid(),
-                        context.observerCount()));
         List<String> roots =
-                servers.stream()
+                context.servers().stream()
                         .map(each -> "http://%s:%d".formatted(each.host(), Labels.ADMIN_PORT))
                         .toList();
         List<String> arguments =
@@ -217,10 +184,8 @@ public final class BackupJob {
         ResourceRequirements resources =
                 ContainerResources.of(context.spec(), PodDefaults.NEWEST_TEMPLATE);
         EnsembleSpec.Jvm jvm = context.spec().jvm();
-        return new ContainerBuilder()
+        return StatefulSets.serverContainer(context)
                 .withName(name)
-                .withImage(context.image())
-                .withImagePullPolicy(context.pullPolicy())
                 .withArgs(arguments)
                 .withEnv(
                         StatefulSets.jvmOptions(
@@ -228,28 +193,17 @@ public final class BackupJob {
                                 ContainerResources.heapOption(
                                         jvm, resources, PodDefaults.NEWEST_TEMPLATE)))
                 .withResources(resources)
-                .withNewSecurityContext()
-                .withAllowPrivilegeEscalation(false)
-                .withReadOnlyRootFilesystem(true)
-                .withRunAsNonRoot(true)
-                .withNewCapabilities()
-                .withDrop("ALL")
-                .endCapabilities()
-                .endSecurityContext()
-                .withTerminationMessagePath(TERMINATION_LOG)
-                .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .withVolumeMounts(mounts)
                 .build();
     }
 
     private static List<VolumeMount> mounts(BackupStorage storage) {
         List<VolumeMount> mounts =
-                new ArrayList<>(List.of(mount("work", WORK_DIRECTORY), mount("tmp", "/tmp")));
+                new ArrayList<>(
+                        List.of(
+                                Volumes.mount("work", WORK_DIRECTORY),
+                                Volumes.mount("tmp", "/tmp")));
         mounts.addAll(storage.mounts());
         return mounts;
-    }
-
-    private static VolumeMount mount(String name, String path) {
-        return new VolumeMountBuilder().withName(name).withMountPath(path).build();
     }
 }

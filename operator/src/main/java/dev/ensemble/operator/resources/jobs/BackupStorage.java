@@ -1,11 +1,10 @@
 package dev.ensemble.operator.resources.jobs;
 
 import dev.ensemble.operator.api.S3Bucket;
+import dev.ensemble.operator.resources.Volumes;
 
 import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,6 @@ record BackupStorage(
         List<Volume> volumes, List<VolumeMount> mounts, String root, List<String> options) {
     private static final String PVC = "/backup";
     private static final String CREDENTIALS = "/credentials";
-    private static final int READABLE_BY_GROUP = 0440;
 
     /// Returns access to the PVC or the bucket; the CRD ensures that exactly one is given.
     static BackupStorage of(@Nullable String pvc, @Nullable S3Bucket bucket) {
@@ -33,14 +31,8 @@ record BackupStorage(
 
     private static BackupStorage of(@Nullable String pvc) {
         return new BackupStorage(
-                List.of(
-                        new VolumeBuilder()
-                                .withName("backups")
-                                .withNewPersistentVolumeClaim()
-                                .withClaimName(pvc)
-                                .endPersistentVolumeClaim()
-                                .build()),
-                List.of(new VolumeMountBuilder().withName("backups").withMountPath(PVC).build()),
+                List.of(Volumes.pvc("backups", pvc)),
+                List.of(Volumes.mount("backups", PVC)),
                 PVC,
                 List.of());
     }
@@ -59,20 +51,8 @@ record BackupStorage(
         }
         options.addAll(List.of("--s3-credentials", CREDENTIALS));
         return new BackupStorage(
-                List.of(
-                        new VolumeBuilder()
-                                .withName("credentials")
-                                .withNewSecret()
-                                .withSecretName(bucket.secretName())
-                                .withDefaultMode(READABLE_BY_GROUP)
-                                .endSecret()
-                                .build()),
-                List.of(
-                        new VolumeMountBuilder()
-                                .withName("credentials")
-                                .withMountPath(CREDENTIALS)
-                                .withReadOnly(true)
-                                .build()),
+                List.of(Volumes.secret("credentials", bucket.secretName())),
+                List.of(Volumes.readOnlyMount("credentials", CREDENTIALS)),
                 root,
                 options);
     }

@@ -5,19 +5,18 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.resources.InvalidSpecException;
 import dev.ensemble.operator.resources.MemberConfigMap;
 import dev.ensemble.operator.resources.MemberVolumes;
-import dev.ensemble.operator.resources.PodOverrides;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.StatefulSets;
+import dev.ensemble.operator.resources.Volumes;
 import dev.ensemble.operator.resources.ZooCfg;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,9 +36,7 @@ public final class RestoreJob {
     /// Name of the container whose termination message reports why the restore failed.
     public static final String RESTORE_CONTAINER = "restore";
 
-    private static final int RETRIES = 2;
     private static final int HASH_LENGTH = 8;
-    private static final long DEADLINE_SECONDS = 3600;
 
     private RestoreJob() {}
 
@@ -112,11 +109,7 @@ public final class RestoreJob {
     }
 
     static VolumeMount readOnlyMount(Volume volume) {
-        return new VolumeMountBuilder()
-                .withName(volume.getName())
-                .withMountPath("/" + volume.getName())
-                .withReadOnly(true)
-                .build();
+        return Volumes.readOnlyMount(volume.getName(), "/" + volume.getName());
     }
 
     /// Returns the Job that replaces the data on the volumes of an existing member with a backup.
@@ -179,38 +172,21 @@ public final class RestoreJob {
         labels.put(LABEL, name);
 
         List<VolumeMount> all = new ArrayList<>(mounts);
-        all.add(mount("tmp", "/tmp"));
-        return new JobBuilder()
-                .withMetadata(context.metadata(name))
-                .withNewSpec()
-                .withBackoffLimit(RETRIES)
-                .withActiveDeadlineSeconds(DEADLINE_SECONDS)
-                .withNewTemplate()
-                .withMetadata(BackupJob.podMetadata(context, labels))
-                .withSpec(
-                        PodOverrides.ofJob(
-                                context.spec(),
-                                BackupJob.podSpec(context)
-                                        .withContainers(
-                                                BackupJob.container(
-                                                        context, RESTORE_CONTAINER, arguments, all))
-                                        .withVolumes(volumes)
-                                        .addNewVolume()
-                                        .withName("tmp")
-                                        .withNewEmptyDir()
-                                        .endEmptyDir()
-                                        .endVolume()
-                                        .build()))
-                .endTemplate()
-                .endSpec()
-                .build();
+        all.add(Volumes.mount("tmp", "/tmp"));
+        PodSpecBuilder pod =
+                BackupJob.podSpec(context)
+                        .withContainers(
+                                BackupJob.container(context, RESTORE_CONTAINER, arguments, all))
+                        .withVolumes(volumes)
+                        .addToVolumes(Volumes.emptyDir("tmp", null));
+        return BackupJob.job(context, context.metadata(name), labels, pod.build());
     }
 
     /// Returns the mounts of a member's data and configuration.
     static List<VolumeMount> memberMounts(RenderContext context) {
         return Stream.concat(
                         MemberVolumes.dataMounts(context.spec()).stream(),
-                        Stream.of(mount("config", "/etc/ensemble")))
+                        Stream.of(Volumes.mount("config", "/etc/ensemble")))
                 .toList();
     }
 
@@ -253,9 +229,5 @@ public final class RestoreJob {
         arguments.addAll(storage.options());
         arguments.addAll(more);
         return arguments;
-    }
-
-    private static VolumeMount mount(String name, String path) {
-        return new VolumeMountBuilder().withName(name).withMountPath(path).build();
     }
 }
