@@ -5,14 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.operator.controller.ensemble.ApplyingDispatcher;
-import dev.ensemble.operator.controller.ensemble.SharedSerialization;
+import dev.ensemble.operator.controller.ensemble.MockApiServer;
 
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -21,16 +17,8 @@ import java.util.function.Consumer;
 
 /// Drift is determined from the API server's own response. `OrdinarySpecsIT` repeats this on a real
 /// one.
-final class ServerSideApplyTest {
-    private final KubernetesMockServer server = ApplyingDispatcher.startServer();
-    private final KubernetesClient client = server.createClient(new SharedSerialization());
+final class ServerSideApplyTest extends MockApiServer {
     private final ServerSideApply applied = new ServerSideApply(client);
-
-    @AfterEach
-    void stop() {
-        client.close();
-        server.destroy();
-    }
 
     /// @param pod fields of the pod's spec, in YAML
     private StatefulSet set(String ownerUid, String pod) {

@@ -1,7 +1,6 @@
 package dev.ensemble.operator.controller.backup;
 
-import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAME;
-import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAMESPACE;
+import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.terminated;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,11 +12,10 @@ import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleBackupStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.S3Bucket;
-import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
+import dev.ensemble.operator.controller.ensemble.MockApiServer;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
-import dev.ensemble.operator.controller.ensemble.SharedSerialization;
 import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.BackupClient;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
@@ -26,20 +24,18 @@ import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.resources.jobs.BackupJob;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.net.URI;
 import java.time.Clock;
@@ -49,22 +45,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// Runs [BackupReconciler] against a mock API server, from the EnsembleBackup to the Job's report.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-final class BackupReconcilerTest {
+final class BackupReconcilerTest extends MockApiServer {
     private static final String BACKUP = "before-the-upgrade";
     private static final String HASH = "ab".repeat(32);
     private static final Clock CLOCK =
             Clock.fixed(Instant.parse("2026-01-31T12:00:00Z"), ZoneOffset.UTC);
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
 
     private EnsembleBackupSpec.Destination destination =
             new EnsembleBackupSpec.Destination(
@@ -106,31 +93,23 @@ final class BackupReconcilerTest {
 
     private void createEnsemble(int size) {
         fakeMembers.size = size;
-        new EnsembleFixture(client).create(size);
+        fixture.create(size);
     }
 
     private void createBackupPvc() {
-        new EnsembleFixture(client).createPvc("backups", Map.of());
+        fixture.createPvc("backups", Map.of());
     }
 
     /// Returns the reason in the status after one reconciliation.
     private @Nullable String reconcile() {
-        EnsembleBackup resource = new EnsembleBackup();
-        resource.getMetadata().setName(BACKUP);
-        resource.getMetadata().setNamespace(NAMESPACE);
+        EnsembleBackup resource = named(new EnsembleBackup(), BACKUP);
         resource.getMetadata().setUid("1234");
         resource.getMetadata().setGeneration(1L);
         resource.setSpec(
                 new EnsembleBackupSpec(NAME, destination, new EnsembleBackupSpec.Retention(5, 2)));
         resource.setStatus(status);
         new BackupReconciler(
-                        Environment.of(
-                                client,
-                                pod ->
-                                        URI.create(
-                                                "http://127.0.0.1:"
-                                                        + port(pod.getMetadata().getName())),
-                                CLOCK),
+                        fixture.environment(CLOCK),
                         fakeMembers,
                         fakeMembers,
                         EnsembleFixture.DEFAULTS,
@@ -141,18 +120,12 @@ final class BackupReconcilerTest {
         return status == null ? null : status.reason();
     }
 
-    private static int port(String pod) {
-        int observer = Labels.podOrdinal(Labels.observers(NAME), pod);
-        return observer < 0 ? 1 + Labels.podOrdinal(NAME, pod) : 101 + observer;
-    }
-
     private String message() {
         return String.valueOf(Objects.requireNonNull(status).message());
     }
 
     private Job job() {
-        return Objects.requireNonNull(
-                client.batch().v1().jobs().inNamespace(NAMESPACE).withName(BACKUP).get());
+        return Objects.requireNonNull(object(Job.class, BACKUP).get());
     }
 
     private void pod(@Nullable String hash, @Nullable String report) {
@@ -165,26 +138,10 @@ final class BackupReconcilerTest {
                         .endMetadata()
                         .withNewStatus();
         if (hash != null) {
-            pod =
-                    pod.addNewInitContainerStatus()
-                            .withName(BackupJob.SECRET_CONTAINER)
-                            .withNewState()
-                            .withNewTerminated()
-                            .withMessage(hash + "\n")
-                            .endTerminated()
-                            .endState()
-                            .endInitContainerStatus();
+            pod.withInitContainerStatuses(terminated(BackupJob.SECRET_CONTAINER, hash + "\n"));
         }
         if (report != null) {
-            pod =
-                    pod.addNewContainerStatus()
-                            .withName(BackupJob.BACKUP_CONTAINER)
-                            .withNewState()
-                            .withNewTerminated()
-                            .withMessage(report)
-                            .endTerminated()
-                            .endState()
-                            .endContainerStatus();
+            pod.withContainerStatuses(terminated(BackupJob.BACKUP_CONTAINER, report));
         }
         client.resource(pod.endStatus().build()).createOr(each -> each.update());
     }
@@ -252,9 +209,7 @@ final class BackupReconcilerTest {
         assertEquals(List.of("Ready=True Verified", "Stalled=False Verified"), conditions());
         client.resource(job()).delete();
         assertEquals("Verified", reconcile());
-        assertNull(
-                client.batch().v1().jobs().inNamespace(NAMESPACE).withName(BACKUP).get(),
-                "it is taken once");
+        assertNull(object(Job.class, BACKUP).get(), "it is taken once");
         assertEquals(
                 List.of(
                         "BackupBegun EnsembleBackup before-the-upgrade",
@@ -280,7 +235,7 @@ final class BackupReconcilerTest {
     }
 
     private List<String> events() {
-        return client.v1().events().inNamespace(NAMESPACE).list().getItems().stream()
+        return list(Event.class).stream()
                 .map(each ->
                         each.getReason()
                                 + " "
@@ -329,10 +284,13 @@ final class BackupReconcilerTest {
         createEnsemble(3);
         assertEquals("SecretMissing", reconcile());
         assertEquals("there is no Secret s3-key", message());
-        secret(Map.of(S3Bucket.ACCESS_KEY, "SUQ="));
+        store(Secret.class, "s3-key", "data: {AWS_ACCESS_KEY_ID: SUQ=}");
         assertEquals("SecretMissing", reconcile());
         assertEquals("Secret s3-key has no AWS_SECRET_ACCESS_KEY", message());
-        secret(Map.of(S3Bucket.ACCESS_KEY, "SUQ=", S3Bucket.SECRET_KEY, "c2VjcmV0"));
+        store(
+                Secret.class,
+                "s3-key",
+                "data: {AWS_ACCESS_KEY_ID: SUQ=, AWS_SECRET_ACCESS_KEY: c2VjcmV0}");
         assertEquals("PodStarting", reconcile());
 
         PodSpec pod = job().getSpec().getTemplate().getSpec();
@@ -367,18 +325,6 @@ final class BackupReconcilerTest {
                 message());
     }
 
-    private void secret(Map<String, String> data) {
-        client.resource(
-                        new SecretBuilder()
-                                .withNewMetadata()
-                                .withName("s3-key")
-                                .withNamespace(NAMESPACE)
-                                .endMetadata()
-                                .withData(data)
-                                .build())
-                .createOr(each -> each.update());
-    }
-
     @Test
     void failedJobIsReportedWithItsCause() {
         createEnsemble(3);
@@ -406,14 +352,10 @@ final class BackupReconcilerTest {
         reconcile();
         Job job = job();
         job.setStatus(
-                new JobStatusBuilder()
-                        .addNewCondition()
-                        .withType("Failed")
-                        .withStatus("True")
-                        .withReason("DeadlineExceeded")
-                        .withMessage("Job was active longer than specified deadline")
-                        .endCondition()
-                        .build());
+                parse(
+                        JobStatus.class,
+                        "conditions: [{type: Failed, status: 'True', reason: DeadlineExceeded,"
+                                + " message: Job was active longer than specified deadline}]"));
         client.resource(job).update();
         assertEquals("JobFailed", reconcile());
         assertTrue(message().contains("DeadlineExceeded"), message());
@@ -445,8 +387,8 @@ final class BackupReconcilerTest {
     void onlyVoterHasAnObserverServeTheBackup() {
         createEnsemble(1);
         fakeMembers.observers = 2;
-        new EnsembleFixture(client).createPod("orders-obs-0");
-        new EnsembleFixture(client).createPod("orders-obs-1");
+        fixture.createPod("orders-obs-0");
+        fixture.createPod("orders-obs-1");
         client.resource(
                         new StatefulSetBuilder()
                                 .withNewMetadata()
@@ -477,7 +419,7 @@ final class BackupReconcilerTest {
     @Test
     void requestsAreForTheIdInTheStatus() {
         createEnsemble(3);
-        new EnsembleFixture(client).annotatePvcs(Labels.ENSEMBLE_ID, "of-another-ensemble");
+        fixture.annotatePvcs(Labels.ENSEMBLE_ID, "of-another-ensemble");
         createBackupPvc();
         reconcile();
         pod(HASH, null);

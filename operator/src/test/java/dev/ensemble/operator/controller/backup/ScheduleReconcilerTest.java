@@ -10,34 +10,21 @@ import dev.ensemble.operator.api.EnsembleBackupScheduleStatus;
 import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleBackupStatus;
 import dev.ensemble.operator.api.S3Bucket;
-import dev.ensemble.operator.controller.ensemble.SharedSerialization;
+import dev.ensemble.operator.controller.ensemble.MockApiServer;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// Runs [ScheduleReconciler] against a mock API server.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-final class ScheduleReconcilerTest {
-    private static final String NAMESPACE = "shop";
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
+final class ScheduleReconcilerTest extends MockApiServer {
 
     private @Nullable EnsembleBackupScheduleStatus status;
     private String schedule = "0 */6 * * *";
@@ -51,9 +38,7 @@ final class ScheduleReconcilerTest {
                     new EnsembleBackupSpec.Claim("backups", "all"), null);
 
     private EnsembleBackupScheduleStatus at(String now) {
-        EnsembleBackupSchedule resource = new EnsembleBackupSchedule();
-        resource.getMetadata().setName("nightly");
-        resource.getMetadata().setNamespace(NAMESPACE);
+        EnsembleBackupSchedule resource = named(new EnsembleBackupSchedule(), "nightly");
         resource.getMetadata().setUid("77");
         resource.getMetadata().setCreationTimestamp("2026-01-31T05:10:00Z");
         resource.setSpec(
@@ -77,7 +62,7 @@ final class ScheduleReconcilerTest {
     }
 
     private List<EnsembleBackup> backups() {
-        return client.resources(EnsembleBackup.class).inNamespace(NAMESPACE).list().getItems();
+        return list(EnsembleBackup.class);
     }
 
     private List<String> names() {
@@ -85,8 +70,7 @@ final class ScheduleReconcilerTest {
     }
 
     private void endBackup(String name, String phase, @Nullable String time) {
-        EnsembleBackup backup =
-                client.resources(EnsembleBackup.class).inNamespace(NAMESPACE).withName(name).get();
+        EnsembleBackup backup = object(EnsembleBackup.class, name).get();
         backup.setStatus(
                 new EnsembleBackupStatus(
                         phase,

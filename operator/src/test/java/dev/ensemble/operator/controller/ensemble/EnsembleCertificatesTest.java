@@ -13,8 +13,8 @@ import dev.ensemble.operator.resources.RenderContext;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
@@ -25,7 +25,6 @@ import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,11 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Certificates of an `Ensemble`: from the operator's own CA and from cert-manager.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleCertificatesTest extends OperatorOnMockServer {
 
     /// Members of a new ensemble use TLS among each other, unless the spec disables it.
@@ -78,7 +75,7 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
     }
 
     private @Nullable Secret secret(String name) {
-        return client.secrets().inNamespace(NAMESPACE).withName(name).get();
+        return object(Secret.class, name).get();
     }
 
     @Test
@@ -95,15 +92,13 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
                 keys.getData().keySet());
         await(
                 "whom clients have to trust",
-                () ->
-                        client.configMaps().inNamespace(NAMESPACE).withName(NAME + "-ca").get()
-                                != null);
-        client.secrets().inNamespace(NAMESPACE).withName(NAME + "-tls").delete();
+                () -> object(ConfigMap.class, NAME + "-ca").get() != null);
+        object(Secret.class, NAME + "-tls").delete();
         awaitInTime("new certificates", Duration.ofMinutes(3), () -> secret(NAME + "-tls") != null);
         assertEquals(
                 keys.getData().get("ca.crt"),
                 Objects.requireNonNull(secret(NAME + "-tls")).getData().get("ca.crt"));
-        await("the condition", () -> condition("TLSReady").equals("Unknown CertificatesUnknown"));
+        awaitCondition("TLSReady", "Unknown CertificatesUnknown");
     }
 
     /// Members created by an earlier release share their keys. They must be able to read them until
@@ -124,7 +119,7 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
         assertTrue(secret(NAME + "-tls-passwords") != null, "before a pod needs it");
         assertFalse(isEncrypted("1.pem"), "running members have no password");
         for (int i = 0; i < 3; i++) {
-            client.pods().inNamespace(NAMESPACE).withName(NAME + "-" + i).delete();
+            object(Pod.class, NAME + "-" + i).delete();
         }
         runControllers();
         await("encrypted keys", () -> isEncrypted("1.pem"));
@@ -145,17 +140,9 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
 
     @Test
     void secretOfAnotherOwnerIsNotOverwritten() {
-        client.resource(
-                        new SecretBuilder()
-                                .withNewMetadata()
-                                .withName(NAME + "-tls")
-                                .withNamespace(NAMESPACE)
-                                .endMetadata()
-                                .addToData("tls.crt", "YQ==")
-                                .build())
-                .create();
+        store(Secret.class, NAME + "-tls", "data: {tls.crt: YQ==}");
         create("tls: {peer: {}}");
-        await("a refusal", () -> condition("Ready").equals("False NameConflict"));
+        awaitCondition("Ready", "False NameConflict");
         assertEquals(
                 Map.of("tls.crt", "YQ=="), Objects.requireNonNull(secret(NAME + "-tls")).getData());
     }
@@ -169,7 +156,7 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
         stop();
         String certificate = entry("1.pem");
         String revision = revision();
-        client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).delete();
+        object(Ensemble.class, NAME).delete();
         for (HasMetadata each : generatedObjects()) {
             each.getMetadata().setOwnerReferences(List.of());
             client.resource(each).update();
@@ -243,7 +230,7 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
                 Map.of("name", "ours", "kind", "Issuer", "group", "cert-manager.io"),
                 certificate.get("spec", "issuerRef"));
         assertEquals("PKCS8", certificate.get("spec", "privateKey", "encoding"));
-        await("a wait", () -> condition("Ready").equals("False Forming"));
+        awaitCondition("Ready", "False Forming");
         assertNull(statefulSet());
 
         certificate.setAdditionalProperty(
@@ -267,12 +254,7 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
 
     /// Returns the names of the Secrets that members mount.
     private List<String> secrets() {
-        return Objects.requireNonNull(statefulSet())
-                .getSpec()
-                .getTemplate()
-                .getSpec()
-                .getVolumes()
-                .stream()
+        return podSpec().getVolumes().stream()
                 .filter(each -> each.getSecret() != null)
                 .map(each -> each.getSecret().getSecretName())
                 .toList();
@@ -284,7 +266,7 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
         createAndAwaitReady("update: {minReadySeconds: 0}");
         await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
         edit("{update: {minReadySeconds: 0}, %s}".formatted(ISSUED));
-        await("the hindrance", () -> condition("Ready").equals("False CertManagerMissing"));
+        awaitCondition("Ready", "False CertManagerMissing");
         assertEquals(List.of(), secrets());
         assertFalse(zooCfg().contains("ssl."), zooCfg());
     }

@@ -1,27 +1,32 @@
 package dev.ensemble.operator.controller.ensemble;
 
+import static dev.ensemble.operator.controller.ensemble.MockApiServer.NAME;
+import static dev.ensemble.operator.controller.ensemble.MockApiServer.NAMESPACE;
+
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.resources.RenderContext;
 
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobConditionBuilder;
-import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 
+import java.net.URI;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 
 /// Creates the objects of a formed ensemble on a mock API server: resource, pods and PVCs. Tests
 /// change them as controllers would.
 public final class EnsembleFixture {
-    public static final String NAMESPACE = "shop";
-    public static final String NAME = "orders";
 
     /// The operator's defaults for fields that a spec omits.
     public static final RenderContext.OperatorDefaults DEFAULTS =
@@ -33,20 +38,33 @@ public final class EnsembleFixture {
         this.client = client;
     }
 
-    public void create(int size) {
-        Ensemble ensemble = new Ensemble();
-        ensemble.getMetadata().setName(NAME);
-        ensemble.getMetadata().setNamespace(NAMESPACE);
+    /// Creates only the resource.
+    public void createResource(EnsembleSpec spec) {
+        Ensemble ensemble = MockApiServer.named(new Ensemble(), NAME);
         ensemble.getMetadata().setUid("99");
-        ensemble.setSpec(EnsembleSpec.defaults().withReplicas(size));
-        ensemble.setStatus(
-                client.getKubernetesSerialization()
-                        .unmarshal("{\"ensembleId\": \"id\"}", EnsembleStatus.class));
+        ensemble.setSpec(spec);
+        ensemble.setStatus(MockApiServer.parse(EnsembleStatus.class, "ensembleId: id"));
         client.resource(ensemble).create();
+    }
+
+    public void create(int size) {
+        createResource(EnsembleSpec.defaults().withReplicas(size));
         for (int i = 0; i < size; i++) {
             createPod(i);
             createPvc(Labels.claim(NAME, i), Labels.all(NAME));
         }
+    }
+
+    /// Returns what controllers need to reach the cluster. The port of a member is its myid.
+    public Environment environment(Clock clock) {
+        return Environment.of(client, EnsembleFixture::address, clock);
+    }
+
+    private static URI address(Pod pod) {
+        String name = pod.getMetadata().getName();
+        int observer = Labels.podOrdinal(Labels.observers(NAME), name);
+        int myid = observer < 0 ? 1 + Labels.podOrdinal(NAME, name) : 101 + observer;
+        return URI.create("http://127.0.0.1:" + myid);
     }
 
     public void createPod(int ordinal) {
@@ -105,18 +123,22 @@ public final class EnsembleFixture {
         });
     }
 
+    public static ContainerStatus terminated(String container, String message) {
+        return new ContainerStatusBuilder()
+                .withName(container)
+                .withNewState()
+                .withNewTerminated()
+                .withMessage(message)
+                .endTerminated()
+                .endState()
+                .build();
+    }
+
     /// Marks a Job as finished.
     ///
     /// @param condition `Complete` or `Failed`
     public static void endJob(KubernetesClient client, Job job, String condition) {
-        job.setStatus(
-                new JobStatusBuilder()
-                        .withConditions(
-                                new JobConditionBuilder()
-                                        .withType(condition)
-                                        .withStatus("True")
-                                        .build())
-                        .build());
+        SimulatedWorkflow.finish(job, condition);
         client.resource(job).update();
     }
 }

@@ -11,19 +11,17 @@ import dev.ensemble.operator.api.EnsembleMigrationStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.LocalEnsembleRef;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.VolumeProjection;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// An `Ensemble` that begins as a mirror of ZooKeeper. The tests write the status that
 /// [MigrationReconciler] writes.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleMigrationTest extends OperatorOnMockServer {
     private static final String SPEC =
             "{replicas: 3, update: {minReadySeconds: 0}, bootstrap: {fromMigration: true}}";
@@ -38,9 +36,7 @@ final class EnsembleMigrationTest extends OperatorOnMockServer {
     }
 
     private void migrate(String name, EnsembleMigrationSpec.From from) {
-        EnsembleMigration resource = new EnsembleMigration();
-        resource.getMetadata().setName(name);
-        resource.getMetadata().setNamespace(NAMESPACE);
+        EnsembleMigration resource = named(new EnsembleMigration(), name);
         resource.setSpec(new EnsembleMigrationSpec(new LocalEnsembleRef(NAME), from, null));
         resource.setStatus(
                 new EnsembleMigrationStatus(
@@ -56,7 +52,7 @@ final class EnsembleMigrationTest extends OperatorOnMockServer {
     void firstMemberMirrorsAndTheOthersFollowAfterTheCut() {
         members.silent(true); // A mirror reports no member status.
         create(SPEC);
-        await("a wait", () -> condition("Ready").equals("False Forming"));
+        awaitCondition("Ready", "False Forming");
         assertNull(statefulSet(), "nobody may form an ensemble without data");
 
         migrate("first", "zk-0:2888:2181", "zk-1:2888:2181");
@@ -109,13 +105,7 @@ final class EnsembleMigrationTest extends OperatorOnMockServer {
                         "java.security.krb5.conf=/etc/zookeeper-sasl/login/krb5.conf"),
                 arguments().subList(8, arguments().size()));
         var mount = server().getVolumeMounts().getLast();
-        var volume =
-                Objects.requireNonNull(statefulSet())
-                        .getSpec()
-                        .getTemplate()
-                        .getSpec()
-                        .getVolumes()
-                        .getLast();
+        var volume = podSpec().getVolumes().getLast();
         assertEquals("/etc/zookeeper-sasl/login", mount.getMountPath());
         assertEquals(mount.getName(), volume.getName());
         assertEquals("login", volume.getSecret().getSecretName());
@@ -152,12 +142,7 @@ final class EnsembleMigrationTest extends OperatorOnMockServer {
                         String.join(" ", arguments().subList(8, arguments().size()))
                                 .split(" (?=--tls)")));
         List<VolumeProjection> sources =
-                Objects.requireNonNull(statefulSet())
-                        .getSpec()
-                        .getTemplate()
-                        .getSpec()
-                        .getVolumes()
-                        .stream()
+                podSpec().getVolumes().stream()
                         .filter(each -> each.getName().equals("zookeeper-tls"))
                         .flatMap(each -> each.getProjected().getSources().stream())
                         .toList();
@@ -189,9 +174,7 @@ final class EnsembleMigrationTest extends OperatorOnMockServer {
         await("its end", () -> replicas() == 0);
         // The mock server cannot evict, so the pod is not ready.
         retryOnConflict(() ->
-                client.pods()
-                        .inNamespace(NAMESPACE)
-                        .withName(Labels.pod(NAME, 0))
+                object(Pod.class, Labels.pod(NAME, 0))
                         .edit(it -> {
                             it.getStatus().getConditions().getFirst().setStatus("False");
                             return it;

@@ -11,22 +11,19 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.certificates.CertificateInfo;
 import dev.ensemble.operator.resources.RenderContext;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
-import io.fabric8.kubernetes.client.dsl.Resource;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// Optional features of an `Ensemble`, from the spec to the objects on a mock API server.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleOptionsTest extends OperatorOnMockServer {
     private PersistentVolumeClaim existingPvc(int ordinal) {
         return Objects.requireNonNull(pvc(ordinal));
@@ -47,7 +44,7 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
                                         .endMetadata()
                                         .build()));
         client.resource(Objects.requireNonNull(pod(1))).delete();
-        await("the condition", () -> condition("StorageHealthy").equals("False VolumesReplacing"));
+        awaitCondition("StorageHealthy", "False VolumesReplacing");
         members.awaitLooks();
         assertNotNull(pvc(1));
         members.outOfSync(3, false);
@@ -60,10 +57,10 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
     @Test
     void clientsAreRebalancedOnceAfterEachRestart() throws InterruptedException {
         createAndAwaitReady("{availability: {rebalanceClients: true}}");
-        await("the run", () -> condition("ClientsBalanced").equals("Unknown Rebalancing"));
+        awaitCondition("ClientsBalanced", "Unknown Rebalancing");
         members.endRebalance("lost");
         await("the event", () -> events().contains("SessionLost"));
-        await("the result", () -> condition("ClientsBalanced").equals("False SessionLost"));
+        awaitCondition("ClientsBalanced", "False SessionLost");
         members.awaitLooks();
         assertEquals("1 lost", members.rebalancings());
         assertEquals("False Settled", condition("Progressing"));
@@ -100,10 +97,7 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
                 "{tls: {client: {}}, listeners: {external: {type: LoadBalancer, perMember: {}}}}");
         for (int i = 0; i < 3; i++) {
             String ip = "198.51.100." + i;
-            var service =
-                    client.services()
-                            .inNamespace(NAMESPACE)
-                            .withName("orders-%d-external".formatted(i));
+            var service = object(Service.class, "orders-%d-external".formatted(i));
             retryOnConflict(() ->
                     service.edit(it ->
                             new ServiceBuilder(it)
@@ -128,17 +122,11 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
         await("the certificate", () -> certificateNames().contains("198.51.100.2"));
         edit("{tls: {client: {}}, listeners: {external: {type: LoadBalancer}}}");
         await("the deletion of the Services", () -> !certificateNames().contains("198.51.100.2"));
-        assertNull(client.services().inNamespace(NAMESPACE).withName("orders-2-external").get());
+        assertNull(object(Service.class, "orders-2-external").get());
     }
 
     private List<String> certificateNames() {
-        String pem =
-                client.secrets()
-                        .inNamespace(NAMESPACE)
-                        .withName(Labels.keys(NAME))
-                        .require()
-                        .getData()
-                        .get("3.pem");
+        String pem = object(Secret.class, Labels.keys(NAME)).require().getData().get("3.pem");
         return CertificateInfo.all(new String(Base64.getDecoder().decode(pem), UTF_8))
                 .getFirst()
                 .names();
@@ -152,18 +140,10 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
         String revision = revision();
         stop();
         // Release 0.1.0 did not write this record.
-        removeRecord(client.apps().statefulSets().inNamespace(NAMESPACE).withName(NAME));
-        removeRecord(client.configMaps().inNamespace(NAMESPACE).withName(Labels.config(NAME)));
+        removeRecord(RenderContext.MONITORING_COMMANDS);
         start(DEFAULTS);
         await("the server's default", () -> !zooCfg().contains("4lw"));
         assertEquals(revision, revision());
-    }
-
-    private static <T extends HasMetadata> void removeRecord(Resource<T> object) {
-        object.edit(it -> {
-            it.getMetadata().getAnnotations().remove(RenderContext.MONITORING_COMMANDS);
-            return it;
-        });
     }
 
     @Test
@@ -174,9 +154,9 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
 
     @Test
     void ephemeralEnsembleDoesNotTakeTheIdentityOfRetainedPvcs() {
-        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
+        fixture.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         create("storage: {type: Ephemeral}");
-        await("the condition", () -> condition("SpecValid").equals("False Invalid"));
+        awaitCondition("SpecValid", "False Invalid");
         assertNull(statefulSet());
     }
 }

@@ -15,9 +15,8 @@ import dev.ensemble.operator.resources.ClusterTraits;
 import dev.ensemble.operator.resources.PodDefaults;
 import dev.ensemble.operator.resources.RenderContext;
 
-import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.EventListBuilder;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Service;
@@ -25,12 +24,10 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.dsl.Resource;
 import io.javaoperatorsdk.operator.OperatorException;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,10 +37,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// Reconciles an `Ensemble` from its formation to its deletion.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleReconcilerTest extends OperatorOnMockServer {
 
     /// Members may reject a configuration that the operator accepts, for example members of an
@@ -53,18 +48,18 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         createAndAwaitReady("replicas: 3");
         String revision = revision();
         edit("replicas: 3\nconfig: {maxClientCnxns: '-5'}");
-        await("the spec's refusal", () -> condition("SpecValid").equals("False Invalid"));
+        awaitCondition("SpecValid", "False Invalid");
         assertFalse(zooCfg().contains("maxClientCnxns"));
         members.rejectConfig("maxClientCnxns=5 is invalid: it must be at least 10");
         edit("replicas: 3\nconfig: {maxClientCnxns: '5'}");
-        await("the refusal", () -> condition("UpToDate").equals("False ConfigNotLoaded"));
+        awaitCondition("UpToDate", "False ConfigNotLoaded");
         assertTrue(zooCfg().contains("maxClientCnxns=5\n"));
         await("the event", () -> events().contains("ConfigNotLoaded"));
         assertEquals("False NotUpToDate", condition("Ready"));
         edit("replicas: 3\nconfig: {maxClientCnxns: '100'}");
         await("the corrected file", () -> zooCfg().contains("maxClientCnxns=100\n"));
         members.rejectConfig(null);
-        await("all to have it", () -> condition("UpToDate").equals("True AllCurrent"));
+        awaitCondition("UpToDate", "True AllCurrent");
         await("the event", () -> events().contains("ConfigLoaded"));
         assertEquals(revision, revision(), "no template has changed");
         edit("replicas: 3\nconfig: {tickTime: '1500'}");
@@ -81,14 +76,11 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         start(new RenderContext.OperatorDefaults(old, "PEM\n", ""));
         String cpu = "podTemplate: {spec: {resources: {limits: {cpu: 1}}}}";
         createAndAwaitReady(cpu);
-        await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
-        await("steady", () -> status() != null && status().operation() == null);
+        awaitSteady();
         String revision = revision();
         stop();
         if (!recorded) {
-            removePodDefaults(client.apps().statefulSets().inNamespace(NAMESPACE).withName(NAME));
-            removePodDefaults(
-                    client.configMaps().inNamespace(NAMESPACE).withName(Labels.config(NAME)));
+            removeRecord(Labels.POD_DEFAULTS);
         }
         start(new RenderContext.OperatorDefaults("example.org/server", "0.2.0", null, "NEW\n"));
         await("a pass", () -> events().stream().filter("Applied"::equals).count() > 1);
@@ -96,19 +88,12 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         await("steady", () -> generation() == observedGeneration());
         assertEquals(revision, revision());
         assertEquals("ensemble-server:0.1.0", server().getImage());
-        assertEquals(old.text(), annotation(Objects.requireNonNull(statefulSet())));
+        assertEquals(old.text(), annotation(statefulSet(), Labels.POD_DEFAULTS));
 
         edit("{%s, restartedAt: '2026-01-01T00:00:00Z'}".formatted(cpu));
         await("a restart", () -> !revision.equals(revision()));
         assertEquals("example.org/server:0.2.0", server().getImage());
         assertEquals(new Quantity("1Gi"), server().getResources().getLimits().get("memory"));
-    }
-
-    private static <T extends HasMetadata> void removePodDefaults(Resource<T> object) {
-        object.edit(it -> {
-            it.getMetadata().getAnnotations().remove(Labels.POD_DEFAULTS);
-            return it;
-        });
     }
 
     @Test
@@ -118,15 +103,11 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         assertTrue(zooCfg().contains("bootstrap=unanimous"), zooCfg());
         assertNotNull(service(Labels.peers(NAME)));
         assertNotNull(service(Labels.client(NAME)));
-        assertNotNull(
-                client.resources(PodDisruptionBudget.class)
-                        .inNamespace(NAMESPACE)
-                        .withName(NAME)
-                        .get());
-        await("Forming", () -> condition("Ready").equals("False Forming"));
+        assertNotNull(object(PodDisruptionBudget.class, NAME).get());
+        awaitCondition("Ready", "False Forming");
 
         runControllers();
-        await("Ready", () -> condition("Ready").equals("True AllMembersReady"));
+        awaitCondition("Ready", "True AllMembersReady");
         EnsembleStatus status = Objects.requireNonNull(status());
         assertEquals("3/3", status.ready());
         assertEquals("Running", status.phase());
@@ -141,7 +122,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
     }
 
     private @Nullable Service service(String name) {
-        return client.services().inNamespace(NAMESPACE).withName(name).get();
+        return object(Service.class, name).get();
     }
 
     /// The API server does not store these values.
@@ -150,8 +131,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         createAndAwaitReady(
                 "podTemplate: {spec: {hostNetwork: false, containers: [{name: server, env: [{name:"
                         + " A, value: ''}]}]}}");
-        await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
-        await("steady", () -> status() != null && status().operation() == null);
+        awaitSteady();
     }
 
     @Test
@@ -166,8 +146,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
     @Test
     void idleEnsembleCausesNoWrites() {
         createAndAwaitReady("{replicas: 3, update: {minReadySeconds: 0}}");
-        await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
-        await("steady", () -> status() != null && status().operation() == null);
+        awaitSteady();
         String before = version();
         double writes = metrics.get(EnsembleMetrics.WRITES).functionCounter().count();
         // The new leader appears in the status only after another reconciliation.
@@ -183,12 +162,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
     }
 
     private String version() {
-        return client.resources(Ensemble.class)
-                .inNamespace(NAMESPACE)
-                .withName(NAME)
-                .require()
-                .getMetadata()
-                .getResourceVersion();
+        return object(Ensemble.class, NAME).require().getMetadata().getResourceVersion();
     }
 
     /// Includes the members' peer certificates, which the operator monitors.
@@ -197,8 +171,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         stop();
         start(DEFAULTS.withCluster(ClusterTraits.COMMON), Duration.ofMillis(5));
         createAndAwaitReady("{replicas: 3, update: {minReadySeconds: 0}}");
-        await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
-        await("steady", () -> status() != null && status().operation() == null);
+        awaitSteady();
         String file = zooCfg();
         members.readConfigFrom(() -> file); // Keeps the test's own reads out of the count.
         members.awaitLooks();
@@ -241,7 +214,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
                                 .endItem()
                                 .build())
                 .always();
-        await("the reason", () -> condition("Ready").equals("False PodRefused"));
+        awaitCondition("Ready", "False PodRefused");
         await("a retry", () -> retried() != null);
         String first = retried();
         awaitInTime("another one", Duration.ofMinutes(2), () -> !Objects.equals(first, retried()));
@@ -251,10 +224,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
     }
 
     private @Nullable String retried() {
-        return Objects.requireNonNull(statefulSet())
-                .getMetadata()
-                .getAnnotations()
-                .get(Labels.RETRIED);
+        return annotation(statefulSet(), Labels.RETRIED);
     }
 
     /// The mock server cannot evict. So the test uses a member that is out of sync, whose pod is
@@ -264,9 +234,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         createAndAwaitReady("{replicas: 3, update: {minReadySeconds: 0}}");
         Pod before = Objects.requireNonNull(pod(2));
         members.outOfSync(3, true);
-        client.pods()
-                .inNamespace(NAMESPACE)
-                .withName(before.getMetadata().getName())
+        object(Pod.class, before.getMetadata().getName())
                 .editStatus(it -> {
                     it.getStatus().getConditions().getFirst().setStatus("False");
                     return it;
@@ -292,9 +260,9 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         members.silent(true);
         patchSpec(
                 "{replicas: 3, update: {minReadySeconds: 0}, restartedAt: '2026-01-01T00:00:00Z'}");
-        await("unknown", () -> condition("QuorumAvailable").equals("Unknown MembersUnreachable"));
+        awaitCondition("QuorumAvailable", "Unknown MembersUnreachable");
         runControllers();
-        await("behind", () -> condition("UpToDate").equals("False RollingRestart"));
+        awaitCondition("UpToDate", "False RollingRestart");
         for (int i = 0; i < 3; i++) {
             assertNotNull(pod(i));
         }
@@ -305,7 +273,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         createAndAwaitReady("replicas: 3");
         String revision = revision(statefulSet());
         patchSpec("{replicas: 3, podTemplate: {spec: {resources: {limits: 7}}}}");
-        await("SpecValid", () -> condition("SpecValid").equals("False Invalid"));
+        awaitCondition("SpecValid", "False Invalid");
         assertEquals(revision, revision(statefulSet()));
         await("the event", () -> events().contains("SpecInvalid"));
         assertEquals("True AllMembersReady", condition("Ready"));
@@ -316,7 +284,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         createAndAwaitReady("replicas: 3");
         String revision = revision(statefulSet());
         patchSpec("{replicas: 3, paused: true, config: {tickTime: '1000'}}");
-        await("Paused", () -> condition("UpToDate").equals("Unknown Paused"));
+        awaitCondition("UpToDate", "Unknown Paused");
         assertEquals(revision, revision(statefulSet()));
     }
 
@@ -325,7 +293,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
     void metricsOfADeletedEnsembleAreRemoved() {
         createAndAwaitReady("replicas: 3");
         await("the record", () -> !metrics.find(EnsembleMetrics.QUORUM).gauges().isEmpty());
-        client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).delete();
+        object(Ensemble.class, NAME).delete();
         await("nothing", () -> metrics.find(EnsembleMetrics.VOTERS).gauges().isEmpty());
         assertTrue(metrics.find(EnsembleMetrics.QUORUM).gauges().isEmpty());
     }
@@ -375,34 +343,27 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
     }
 
     private @Nullable NetworkPolicy networkPolicy() {
-        return client.network().v1().networkPolicies().inNamespace(NAMESPACE).withName(NAME).get();
+        return object(NetworkPolicy.class, NAME).get();
     }
 
     @Test
     void restartsCanBeApprovedInTheSpec() {
         createAndAwaitReady("update: {strategy: Manual, minReadySeconds: 0}");
-        await("steady", () -> condition("UpToDate").equals("True AllCurrent"));
+        awaitCondition("UpToDate", "True AllCurrent");
         String change =
                 "update: {strategy: Manual, minReadySeconds: 0%s}\n"
                         + "restartedAt: '2026-01-01T00:00:00Z'";
         edit(change.formatted(""));
-        await("the question", () -> condition("UpToDate").equals("False ManualUpdate"));
+        awaitCondition("UpToDate", "False ManualUpdate");
         edit(change.formatted(", approvedRevision: '" + revision() + "'"));
-        await("a restart", () -> condition("UpToDate").equals("False RollingRestart"));
+        awaitCondition("UpToDate", "False RollingRestart");
     }
 
     @Test
     void serviceOfAnotherOwnerIsNotOverwritten() {
-        client.resource(
-                        new io.fabric8.kubernetes.api.model.ServiceBuilder()
-                                .withNewMetadata()
-                                .withName(Labels.client(NAME))
-                                .withNamespace(NAMESPACE)
-                                .endMetadata()
-                                .build())
-                .create();
+        store(Service.class, Labels.client(NAME), "{}");
         create("replicas: 3");
-        await("the refusal", () -> condition("Ready").equals("False NameConflict"));
+        awaitCondition("Ready", "False NameConflict");
         assertNull(Objects.requireNonNull(service(Labels.client(NAME))).getSpec());
         assertNull(statefulSet());
     }
@@ -410,24 +371,12 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
     /// An application with the same name may own objects of the same name.
     @Test
     void configMapOfAnotherOwnerIsNotOverwritten() {
-        client.resource(
-                        new ConfigMapBuilder()
-                                .withNewMetadata()
-                                .withName(Labels.config(NAME))
-                                .withNamespace(NAMESPACE)
-                                .endMetadata()
-                                .addToData("theirs", "1")
-                                .build())
-                .create();
+        store(ConfigMap.class, Labels.config(NAME), "data: {theirs: '1'}");
         create("replicas: 3");
-        await("the refusal", () -> condition("Ready").equals("False NameConflict"));
+        awaitCondition("Ready", "False NameConflict");
         assertEquals(
                 Map.of("theirs", "1"),
-                client.configMaps()
-                        .inNamespace(NAMESPACE)
-                        .withName(Labels.config(NAME))
-                        .require()
-                        .getData());
+                object(ConfigMap.class, Labels.config(NAME)).require().getData());
     }
 
     /// Such an error implies nothing about the ensemble and usually clears before the next attempt.

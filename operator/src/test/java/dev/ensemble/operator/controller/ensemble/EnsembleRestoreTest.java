@@ -10,25 +10,24 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.VolumeKind;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// An `Ensemble` over data that existed before it: from a backup, or on volumes of an earlier one.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleRestoreTest extends OperatorOnMockServer {
 
     /// The annotations are those that [RecoveryReconciler] sets during a restore.
@@ -38,7 +37,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         String decision = "29990131T120000Z.1234,1,0x0";
         annotatePvcs(Map.of(Labels.RESTORING, decision));
         await("none to run", () -> replicas() == 0);
-        await("the reason", () -> condition("Ready").equals("False RestoringInPlace"));
+        awaitCondition("Ready", "False RestoringInPlace");
         client.resource(
                         new JobBuilder()
                                 .withNewMetadata()
@@ -56,27 +55,16 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         assertNotNull(restoreJob(), "its result is not recorded yet");
         annotatePvcs(Map.of(Labels.RESTORING, "", Labels.RECOVERY, decision));
         await("all to run", () -> replicas() == 3);
-        await("the source", () -> condition("DataSourceMatches").equals("True Recovered"));
+        awaitCondition("DataSourceMatches", "True Recovered");
         await("the deletion of the Job", () -> restoreJob() == null);
-        assertEquals(
-                List.of("--recovery", decision),
-                Objects.requireNonNull(statefulSet())
-                        .getSpec()
-                        .getTemplate()
-                        .getSpec()
-                        .getContainers()
-                        .getFirst()
-                        .getArgs()
-                        .subList(6, 8));
+        assertEquals(List.of("--recovery", decision), server().getArgs().subList(6, 8));
     }
 
     private void annotatePvcs(Map<String, String> annotations) {
         for (int i = 0; i < 3; i++) {
             String pvc = Labels.claim(NAME, i);
             retryOnConflict(() ->
-                    client.persistentVolumeClaims()
-                            .inNamespace(NAMESPACE)
-                            .withName(pvc)
+                    object(PersistentVolumeClaim.class, pvc)
                             .edit(it -> {
                                 it.getMetadata().getAnnotations().putAll(annotations);
                                 return it;
@@ -89,9 +77,9 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
     /// recreate its objects.
     private void deleteAllButTheVolumes() {
         stop();
-        client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).delete();
-        client.apps().statefulSets().inNamespace(NAMESPACE).withName(NAME).delete();
-        client.configMaps().inNamespace(NAMESPACE).withName(Labels.config(NAME)).delete();
+        object(Ensemble.class, NAME).delete();
+        object(StatefulSet.class, NAME).delete();
+        object(ConfigMap.class, Labels.config(NAME)).delete();
         client.services().inNamespace(NAMESPACE).delete();
         client.serviceAccounts().inNamespace(NAMESPACE).delete();
         client.resources(PodDisruptionBudget.class).inNamespace(NAMESPACE).delete();
@@ -103,7 +91,11 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
             "bootstrap: {fromBackup: {claim: backups, file: daily/orders.ensemble}}";
 
     private @Nullable Job restoreJob() {
-        return client.batch().v1().jobs().inNamespace(NAMESPACE).withName("orders-restore").get();
+        return object(Job.class, "orders-restore").get();
+    }
+
+    private PodSpec restorePod() {
+        return Objects.requireNonNull(restoreJob()).getSpec().getTemplate().getSpec();
     }
 
     private void endRestoreJob(String condition) {
@@ -117,13 +109,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
     void newEnsembleStartsFromABackup() {
         create(FROM_BACKUP);
         await("the Job", () -> restoreJob() != null);
-        var container =
-                Objects.requireNonNull(restoreJob())
-                        .getSpec()
-                        .getTemplate()
-                        .getSpec()
-                        .getContainers()
-                        .getFirst();
+        var container = restorePod().getContainers().getFirst();
         assertEquals(
                 List.of(
                         "restore",
@@ -133,27 +119,15 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
                         "--myid",
                         "1"),
                 container.getArgs());
-        await("a wait", () -> condition("Ready").equals("False Forming"));
+        awaitCondition("Ready", "False Forming");
         assertNull(statefulSet());
         endRestoreJob("Complete");
         await("the members", () -> statefulSet() != null);
-        String formed =
-                Objects.requireNonNull(pvc(0))
-                        .getMetadata()
-                        .getAnnotations()
-                        .get(Labels.BOOTSTRAPPED);
-        assertNotNull(formed);
-        ConfigMap config =
-                Objects.requireNonNull(
-                        client.configMaps()
-                                .inNamespace(NAMESPACE)
-                                .withName(Labels.config(NAME))
-                                .get());
+        assertNotNull(annotation(pvc(0), Labels.BOOTSTRAPPED));
         assertTrue(
-                Objects.requireNonNull(config.getData().get("zoo.cfg"))
-                        .contains("bootstrap=bootstrapped"),
+                zooCfg().contains("bootstrap=bootstrapped"),
                 "no blank member may form another one");
-        await("the source", () -> condition("DataSourceMatches").equals("True BootstrapUsed"));
+        awaitCondition("DataSourceMatches", "True BootstrapUsed");
         await(
                 "the deletion of the Job, whose pod would protect the PVCs",
                 () -> restoreJob() == null);
@@ -164,7 +138,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
     void restoreUsesBothVolumes() {
         create("{storage: {snapshots: {size: 2Gi}}, %s}".formatted(FROM_BACKUP));
         await("the Job", () -> restoreJob() != null);
-        var pod = Objects.requireNonNull(restoreJob()).getSpec().getTemplate().getSpec();
+        var pod = restorePod();
         assertEquals(
                 List.of("data-orders-0", "snapshots-orders-0", "backups"),
                 pod.getVolumes().stream()
@@ -185,7 +159,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
                 "bootstrap: {fromBackup: {file: daily/orders.ensemble, s3: {bucket: vault, region:"
                         + " eu-1, pathStyle: true, secretName: key}}}");
         await("the Job", () -> restoreJob() != null);
-        var pod = Objects.requireNonNull(restoreJob()).getSpec().getTemplate().getSpec();
+        var pod = restorePod();
         assertEquals(
                 List.of(
                         "restore",
@@ -211,20 +185,13 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
     @Test
     void newEnsembleStartsFromACopiedVolumeOnceNoPodUsesIt() {
         // The copy has the labels and annotations of its original.
-        new EnsembleFixture(client).createPvc("copy", Labels.all(NAME));
+        fixture.createPvc("copy", Labels.all(NAME));
         Pod writer =
-                new PodBuilder()
-                        .withNewMetadata()
-                        .withName("writer")
-                        .withNamespace(NAMESPACE)
-                        .endMetadata()
-                        .withNewSpec()
-                        .addNewVolume()
-                        .withNewPersistentVolumeClaim("copy", false)
-                        .endVolume()
-                        .endSpec()
-                        .build();
-        client.resource(writer).create();
+                store(
+                        Pod.class,
+                        "writer",
+                        "spec: {volumes: [{persistentVolumeClaim: {claimName: copy, readOnly:"
+                                + " false}}]}");
         String uid =
                 create("bootstrap: {fromVolume: {claim: copy, snapshotsClaim: other}}")
                         .getMetadata()
@@ -234,7 +201,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
 
         client.resource(writer).delete();
         await("the Job", () -> restoreJob() != null);
-        var pod = Objects.requireNonNull(restoreJob()).getSpec().getTemplate().getSpec();
+        var pod = restorePod();
         assertEquals(
                 "clone --config /etc/ensemble/zoo.cfg --myid 1 --seed 1"
                         + " /copied-snapshots,/copied-data",
@@ -249,20 +216,19 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         assertTrue(zooCfg().contains("ensembleId=" + uid), zooCfg());
         assertNull(statefulSet());
         endRestoreJob("Complete");
-        await("the source", () -> condition("DataSourceMatches").equals("True BootstrapUsed"));
+        awaitCondition("DataSourceMatches", "True BootstrapUsed");
     }
 
     /// The operator does not see the original, as when it watches only some namespaces.
     @Test
     void noMemberStartsOnCopiesOfThePvcsOfAnotherEnsemble() {
-        var copies = new EnsembleFixture(client);
-        copies.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
-        copies.annotatePvcs(Labels.USED_BY, "production/orders");
+        fixture.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
+        fixture.annotatePvcs(Labels.USED_BY, "production/orders");
         create("replicas: 1");
-        await("the refusal", () -> condition("Ready").equals("False ForeignData"));
+        awaitCondition("Ready", "False ForeignData");
         assertNull(statefulSet());
 
-        copies.pvcs()
+        fixture.pvcs()
                 .forEach(each -> {
                     each.getMetadata().getAnnotations().remove(Labels.USED_BY);
                     client.resource(each).update();
@@ -275,7 +241,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         create(FROM_BACKUP);
         await("the Job", () -> restoreJob() != null);
         endRestoreJob("Failed");
-        await("the condition", () -> condition("Ready").equals("False RestoreFailed"));
+        awaitCondition("Ready", "False RestoreFailed");
         assertNull(statefulSet());
     }
 
@@ -290,7 +256,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         await("the StatefulSet", () -> statefulSet() != null);
         assertTrue(zooCfg().contains("bootstrap=bootstrapped"), zooCfg());
         assertTrue(zooCfg().contains("ensembleId=" + id), zooCfg());
-        await("the source", () -> condition("DataSourceMatches").equals("True ExistingVolumes"));
+        awaitCondition("DataSourceMatches", "True ExistingVolumes");
         assertTrue(events().contains("ExistingVolumes"), events()::toString);
     }
 
@@ -302,13 +268,11 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
                 "bootstrap: {fromZooKeeper: {servers: 1, claims: [{name: zookeeper}]}}"
             })
     void bootstrapOverRetainedVolumesIsReportedAsIgnored(String bootstrap) {
-        var retained = new EnsembleFixture(client);
-        retained.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
+        fixture.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         create(bootstrap);
-        await("the source", () -> condition("DataSourceMatches").equals("False BootstrapIgnored"));
+        awaitCondition("DataSourceMatches", "False BootstrapIgnored");
         assertTrue(events().contains("BootstrapIgnored"), events()::toString);
-        assertEquals(
-                List.of(), client.batch().v1().jobs().inNamespace(NAMESPACE).list().getItems());
+        assertEquals(List.of(), list(Job.class));
     }
 
     /// Anyone who may edit PVCs could otherwise have requests signed for another ensemble.
@@ -322,7 +286,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         other.setSpec(spec("paused: true"));
         String foreign = client.resource(other).create().getMetadata().getUid();
         annotatePvcs(Map.of(Labels.ENSEMBLE_ID, foreign));
-        await("the refusal", () -> condition("Ready").equals("False ForeignData"));
+        awaitCondition("Ready", "False ForeignData");
         assertEquals(id, Objects.requireNonNull(status()).ensembleId());
         assertTrue(zooCfg().contains("ensembleId=" + id), zooCfg());
 
@@ -337,11 +301,11 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         await("the record", () -> annotation(pvc(0), Labels.BOOTSTRAPPED) != null);
         String revision = revision(statefulSet());
         patchSpec("{replicas: 3, storage: {snapshots: {size: 1Gi}}}"); // The mock ignores CEL.
-        await("the refusal", () -> condition("SpecValid").equals("False Invalid"));
+        awaitCondition("SpecValid", "False Invalid");
         assertEquals(revision, revision(statefulSet()));
         deleteAllButTheVolumes();
         create("{replicas: 3, storage: {snapshots: {size: 1Gi}}}");
-        await("the refusal", () -> condition("SpecValid").equals("False Invalid"));
+        awaitCondition("SpecValid", "False Invalid");
         assertNull(statefulSet());
 
         // The rejected PVCs must leave no record that keeps the ensemble from forming.

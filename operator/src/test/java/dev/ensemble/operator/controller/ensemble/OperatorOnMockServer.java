@@ -13,6 +13,7 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.resources.RenderContext;
 
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Event;
@@ -22,13 +23,12 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatusBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
@@ -43,18 +43,17 @@ import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// Runs [EnsembleReconciler] against Fabric8's mock API server. The mock has no controllers, so the
 /// tests create pods and PVCs themselves. [ApplyingDispatcher] adds server-side apply.
-public abstract class OperatorOnMockServer {
-    static final String NAMESPACE = "shop";
-    static final String NAME = "orders";
+public abstract class OperatorOnMockServer extends MockApiServer {
     static final long LONG_AGO_SECONDS = 3600;
     static final long PAUSE_NANOS = 20_000_000;
     static final Duration INTERVAL = Duration.ofMillis(100);
@@ -68,7 +67,7 @@ public abstract class OperatorOnMockServer {
             new RenderContext.OperatorDefaults("ensemble-server", "0.1.0", null, "PEM\n");
 
     /// The system's time, plus what a test adds to it.
-    static final class AdvancedClock extends Clock {
+    static final class AdvancedClock implements InstantSource {
         private volatile Duration added = Duration.ZERO;
 
         /// Called by one thread only.
@@ -78,35 +77,9 @@ public abstract class OperatorOnMockServer {
         }
 
         @Override
-        public ZoneId getZone() {
-            return ZoneOffset.UTC;
-        }
-
-        @Override
-        public Clock withZone(ZoneId zone) {
-            return this;
-        }
-
-        @Override
         public Instant instant() {
             return Instant.now().plus(added);
         }
-    }
-
-    final KubernetesMockServer server = ApplyingDispatcher.startServer();
-    final KubernetesClient client =
-            server.createClient(
-                    builder -> builder.withKubernetesSerialization(SharedSerialization.SHARED));
-
-    KubernetesClient client() {
-        return client;
-    }
-
-    @AfterEach
-    void stopAll() {
-        stop();
-        client.close();
-        server.destroy();
     }
 
     @BeforeEach
@@ -123,17 +96,17 @@ public abstract class OperatorOnMockServer {
     void start(RenderContext.OperatorDefaults defaults, Duration interval) {
         var reconciler =
                 new EnsembleReconciler(
-                        client(),
+                        client,
                         members,
                         defaults,
                         metrics,
-                        clock,
+                        clock.withZone(ZoneOffset.UTC),
                         pod -> URI.create("http://127.0.0.1:1"),
                         new EnsembleReconciler.Intervals(interval, interval));
         operator =
                 new Operator(overrider ->
                         overrider
-                                .withKubernetesClient(client())
+                                .withKubernetesClient(client)
                                 .withCloseClientOnStop(false)
                                 .checkingCRDAndValidateLocalModel(false)
 
@@ -153,6 +126,7 @@ public abstract class OperatorOnMockServer {
         operator.start();
     }
 
+    @AfterEach
     void stop() {
         Objects.requireNonNull(operator).stop();
     }
@@ -166,6 +140,17 @@ public abstract class OperatorOnMockServer {
                     () -> "still not: " + what + "; the status is " + status());
             LockSupport.parkNanos(PAUSE_NANOS);
         }
+    }
+
+    /// @param wanted status and reason, such as `False Forming`
+    void awaitCondition(String type, String wanted) {
+        await(type + " " + wanted, () -> condition(type).equals(wanted));
+    }
+
+    /// Waits until the formation is recorded and no operation is in progress.
+    void awaitSteady() {
+        await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
+        await("steady", () -> status() != null && status().operation() == null);
     }
 
     /// Waits for a delayed action of the operator, advancing its clock at each poll. If the clock
@@ -189,33 +174,36 @@ public abstract class OperatorOnMockServer {
     }
 
     Ensemble create(String specYaml) {
-        Ensemble resource = new Ensemble();
-        resource.getMetadata().setName(NAME);
-        resource.getMetadata().setNamespace(NAMESPACE);
+        Ensemble resource = named(new Ensemble(), NAME);
         resource.setSpec(spec(specYaml));
-        return client().resource(resource).create();
+        return client.resource(resource).create();
     }
 
     @Nullable EnsembleStatus status() {
-        Ensemble resource =
-                client().resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).get();
+        Ensemble resource = object(Ensemble.class, NAME).get();
         return resource == null ? null : resource.getStatus();
     }
 
+    /// Returns status and reason of a condition; empty if there is none.
     String condition(String type) {
+        return find(type).map(each -> each.getStatus() + " " + each.getReason()).orElse("");
+    }
+
+    String message(String type) {
+        return find(type).map(Condition::getMessage).orElse("");
+    }
+
+    private Optional<Condition> find(String type) {
         EnsembleStatus status = status();
-        if (status == null || status.conditions() == null) {
-            return "";
-        }
-        return status.conditions().stream()
-                .filter(each -> each.getType().equals(type))
-                .map(each -> each.getStatus() + " " + each.getReason())
-                .findFirst()
-                .orElse("");
+        return status == null || status.conditions() == null
+                ? Optional.empty()
+                : status.conditions().stream()
+                        .filter(each -> each.getType().equals(type))
+                        .findFirst();
     }
 
     @Nullable StatefulSet statefulSet() {
-        return client().apps().statefulSets().inNamespace(NAMESPACE).withName(NAME).get();
+        return object(StatefulSet.class, NAME).get();
     }
 
     /// Does the work of the StatefulSet controller: creates missing pods and PVCs.
@@ -228,7 +216,7 @@ public abstract class OperatorOnMockServer {
             for (PersistentVolumeClaim template : set.getSpec().getVolumeClaimTemplates()) {
                 VolumeKind kind = VolumeKind.of(template.getMetadata().getName());
                 if (pvc(kind, i) == null) {
-                    client().resource(
+                    client.resource(
                                     new PersistentVolumeClaimBuilder(template)
                                             .editMetadata()
                                             .withName(kind.claim(NAME, i))
@@ -240,10 +228,7 @@ public abstract class OperatorOnMockServer {
             }
         }
         retryOnConflict(() ->
-                client().apps()
-                        .statefulSets()
-                        .inNamespace(NAMESPACE)
-                        .withName(NAME)
+                object(StatefulSet.class, NAME)
                         .editStatus(it -> {
                             it.setStatus(
                                     new StatefulSetStatusBuilder()
@@ -275,7 +260,7 @@ public abstract class OperatorOnMockServer {
 
     void createPod(StatefulSet set, int ordinal) {
         String since = Clock.systemUTC().instant().minusSeconds(LONG_AGO_SECONDS).toString();
-        client().resource(
+        client.resource(
                         new PodBuilder()
                                 .withMetadata(set.getSpec().getTemplate().getMetadata())
                                 .editMetadata()
@@ -300,7 +285,7 @@ public abstract class OperatorOnMockServer {
     }
 
     @Nullable Pod pod(int ordinal) {
-        return client().pods().inNamespace(NAMESPACE).withName(Labels.pod(NAME, ordinal)).get();
+        return object(Pod.class, Labels.pod(NAME, ordinal)).get();
     }
 
     @Nullable PersistentVolumeClaim pvc(int ordinal) {
@@ -308,28 +293,19 @@ public abstract class OperatorOnMockServer {
     }
 
     @Nullable PersistentVolumeClaim pvc(VolumeKind kind, int ordinal) {
-        return client().persistentVolumeClaims()
-                .inNamespace(NAMESPACE)
-                .withName(kind.claim(NAME, ordinal))
-                .get();
+        return object(PersistentVolumeClaim.class, kind.claim(NAME, ordinal)).get();
     }
 
-    @Nullable String annotation(@Nullable PersistentVolumeClaim pvc, String key) {
-        return pvc == null ? null : pvc.getMetadata().getAnnotations().get(key);
+    @Nullable String annotation(@Nullable HasMetadata object, String key) {
+        return object == null ? null : object.getMetadata().getAnnotations().get(key);
     }
 
     List<String> events() {
-        return client().v1().events().inNamespace(NAMESPACE).list().getItems().stream()
-                .map(Event::getReason)
-                .toList();
+        return list(Event.class).stream().map(Event::getReason).toList();
     }
 
     String zooCfg() {
-        ConfigMap config =
-                client().configMaps()
-                        .inNamespace(NAMESPACE)
-                        .withName(Labels.config(NAME))
-                        .require();
+        ConfigMap config = object(ConfigMap.class, Labels.config(NAME)).require();
         return config.getData().getOrDefault("zoo.cfg", "");
     }
 
@@ -352,26 +328,26 @@ public abstract class OperatorOnMockServer {
 
     void edit(String specYaml) {
         retryOnConflict(() ->
-                client().resources(Ensemble.class)
-                        .inNamespace(NAMESPACE)
-                        .withName(NAME)
+                object(Ensemble.class, NAME)
                         .edit(it -> {
                             it.setSpec(spec(specYaml));
                             return it;
                         }));
     }
 
-    static @Nullable String annotation(HasMetadata object) {
-        return object.getMetadata().getAnnotations().get(Labels.POD_DEFAULTS);
+    /// Removes an annotation from StatefulSet and ConfigMap, as if an earlier release wrote them.
+    void removeRecord(String annotation) {
+        for (HasMetadata each :
+                List.of(
+                        object(StatefulSet.class, NAME).require(),
+                        object(ConfigMap.class, Labels.config(NAME)).require())) {
+            each.getMetadata().getAnnotations().remove(annotation);
+            client.resource(each).update();
+        }
     }
 
     long generation() {
-        return client().resources(Ensemble.class)
-                .inNamespace(NAMESPACE)
-                .withName(NAME)
-                .require()
-                .getMetadata()
-                .getGeneration();
+        return object(Ensemble.class, NAME).require().getMetadata().getGeneration();
     }
 
     long observedGeneration() {
@@ -381,13 +357,12 @@ public abstract class OperatorOnMockServer {
                 : status.observedGeneration();
     }
 
+    PodSpec podSpec() {
+        return Objects.requireNonNull(statefulSet()).getSpec().getTemplate().getSpec();
+    }
+
     Container server() {
-        return Objects.requireNonNull(statefulSet())
-                .getSpec()
-                .getTemplate()
-                .getSpec()
-                .getContainers()
-                .getFirst();
+        return podSpec().getContainers().getFirst();
     }
 
     int replicas() {
@@ -395,13 +370,11 @@ public abstract class OperatorOnMockServer {
     }
 
     @Nullable String revision(@Nullable StatefulSet set) {
-        return set == null ? null : set.getMetadata().getAnnotations().get(Labels.REVISION);
+        return annotation(set, Labels.REVISION);
     }
 
     void patchSpec(String spec) {
-        client().resources(Ensemble.class)
-                .inNamespace(NAMESPACE)
-                .withName(NAME)
+        object(Ensemble.class, NAME)
                 .patch(
                         PatchContext.of(PatchType.JSON_MERGE),
                         "{\"spec\":%s}".formatted(Serialization.asJson(spec(spec))));

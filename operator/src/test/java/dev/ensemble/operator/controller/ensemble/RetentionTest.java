@@ -18,22 +18,19 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.dsl.Resource;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// The requests that implement `spec.storage.retention.whenDeleted`. [SimulationTest] covers the
 /// orderings of events.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RetentionTest extends OperatorOnMockServer {
     private static final String DELETE =
             "{replicas: 3, storage: {retention: {whenDeleted: Delete}}}";
 
     private Resource<Ensemble> ensemble() {
-        return client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME);
+        return object(Ensemble.class, NAME);
     }
 
     private void createWithFinalizer() {
@@ -45,12 +42,12 @@ final class RetentionTest extends OperatorOnMockServer {
     void deleteRemovesOnlyThePvcsWithItsData() {
         createWithFinalizer();
         stop();
-        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 3), Labels.all(NAME));
+        fixture.createPvc(Labels.claim(NAME, 3), Labels.all(NAME));
         ensemble().delete();
         start(DEFAULTS);
         await("the deletion", () -> ensemble().get() == null);
         assertNull(statefulSet());
-        assertEquals(List.of("id"), new EnsembleFixture(client).pvcAnnotations(Labels.ENSEMBLE_ID));
+        assertEquals(List.of("id"), fixture.pvcAnnotations(Labels.ENSEMBLE_ID));
     }
 
     /// If the operator deleted such a pod, its controller would keep recreating it.
@@ -80,7 +77,7 @@ final class RetentionTest extends OperatorOnMockServer {
         ensemble().delete();
         start(DEFAULTS);
         await("the deletion", () -> ensemble().get() == null);
-        assertEquals(3, new EnsembleFixture(client).pvcs().size());
+        assertEquals(3, fixture.pvcs().size());
     }
 
     @Test
@@ -139,13 +136,12 @@ final class RetentionTest extends OperatorOnMockServer {
 
     @Test
     void newEnsembleWaitsForPvcsThatAreBeingDeleted() {
-        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
-        Resource<PersistentVolumeClaim> old =
-                client.persistentVolumeClaims().inNamespace(NAMESPACE).withName("data-orders-0");
+        fixture.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
+        Resource<PersistentVolumeClaim> old = object(PersistentVolumeClaim.class, "data-orders-0");
         setFinalizers(old, List.of("kubernetes.io/pvc-protection"));
         old.delete();
         String uid = create(DELETE).getMetadata().getUid();
-        await("the wait", () -> condition("Ready").equals("False AwaitingDeletion"));
+        awaitCondition("Ready", "False AwaitingDeletion");
         assertNotNull(pvc(0));
         assertNull(statefulSet());
 

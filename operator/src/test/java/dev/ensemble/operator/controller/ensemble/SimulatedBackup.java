@@ -1,5 +1,7 @@
 package dev.ensemble.operator.controller.ensemble;
 
+import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.terminated;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -95,14 +97,7 @@ final class SimulatedBackup extends SimulatedWorkflow<EnsembleBackupStatus, Ense
                 .addToLabels(BackupJob.LABEL, "first")
                 .endMetadata()
                 .withNewStatus()
-                .addNewContainerStatus()
-                .withName(container)
-                .withNewState()
-                .withNewTerminated()
-                .withMessage(message)
-                .endTerminated()
-                .endState()
-                .endContainerStatus()
+                .withContainerStatuses(terminated(container, message))
                 .endStatus()
                 .build();
     }

@@ -1,5 +1,7 @@
 package dev.ensemble.operator.controller.ensemble;
 
+import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.terminated;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -8,32 +10,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.resources.jobs.RestoreJob;
 
-import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimVolumeSource;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// A new `Ensemble` begins with the data of stopped ZooKeeper servers.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
     private static final String FROM_ZOOKEEPER =
             "bootstrap: {fromZooKeeper: {servers: 3, claims: [{name: data-zk-0, path: data}, {name:"
                     + " data-zk-1, path: data, logClaim: log-zk-1, logPath: datalog}]}}";
 
     private @Nullable Job job(String name) {
-        return client.batch().v1().jobs().inNamespace(NAMESPACE).withName(name).get();
+        return object(Job.class, name).get();
     }
 
     private static PodSpec pod(@Nullable Job job) {
@@ -59,30 +57,13 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
                                 .endMetadata()
                                 .withNewStatus()
                                 .withPhase("Succeeded")
-                                .addNewContainerStatus()
-                                .withName(RestoreJob.RESTORE_CONTAINER)
-                                .withNewState()
-                                .withNewTerminated()
-                                .withMessage(message)
-                                .endTerminated()
-                                .endState()
-                                .endContainerStatus()
+                                .withContainerStatuses(
+                                        terminated(RestoreJob.RESTORE_CONTAINER, message))
                                 .endStatus()
                                 .build())
                 .create();
         retryOnConflict(
                 () -> EnsembleFixture.endJob(client, Objects.requireNonNull(job(name)), condition));
-    }
-
-    private String message(String condition) {
-        var status = status();
-        return status == null || status.conditions() == null
-                ? ""
-                : status.conditions().stream()
-                        .filter(each -> each.getType().equals(condition))
-                        .map(Condition::getMessage)
-                        .findFirst()
-                        .orElse("");
     }
 
     /// The first PVC has the later transactions of an earlier epoch, so ZooKeeper would elect the
@@ -159,22 +140,10 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
 
     /// Starts the second ZooKeeper server.
     private void runZooKeeper() {
-        client.resource(
-                        new PodBuilder()
-                                .withNewMetadata()
-                                .withName("zk-1")
-                                .withNamespace(NAMESPACE)
-                                .endMetadata()
-                                .withNewSpec()
-                                .addNewVolume()
-                                .withName("log")
-                                .withNewPersistentVolumeClaim()
-                                .withClaimName("log-zk-1")
-                                .endPersistentVolumeClaim()
-                                .endVolume()
-                                .endSpec()
-                                .build())
-                .create();
+        store(
+                Pod.class,
+                "zk-1",
+                "spec: {volumes: [{name: log, persistentVolumeClaim: {claimName: log-zk-1}}]}");
     }
 
     /// Writes of a server that runs after the import would be lost.
@@ -188,7 +157,7 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
                         message("Progressing")
                                 .contains("pod zk-1 has to stop, since it uses PVC log-zk-1"));
         assertNull(job("orders-import-1"));
-        client.pods().inNamespace(NAMESPACE).withName("zk-1").delete();
+        object(Pod.class, "zk-1").delete();
         await("the Job", () -> job("orders-import-1") != null);
     }
 
@@ -207,8 +176,8 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
         assertNull(job("orders-import-1"));
         assertNotNull(job("orders-import-0"), "its volumes have not changed");
 
-        client.pods().inNamespace(NAMESPACE).withName("orders-import-1-abcde").delete();
-        client.pods().inNamespace(NAMESPACE).withName("zk-1").delete();
+        object(Pod.class, "orders-import-1-abcde").delete();
+        object(Pod.class, "zk-1").delete();
         end("orders-import-1", "Complete", report.formatted("500000003"));
         await("another import", () -> job("orders-import") != null);
         assertTrue(arguments(job("orders-import")).contains("/zookeeper-log/datalog"));
@@ -218,7 +187,7 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
     void failureHasTheWordsOfTheImporter() {
         create(FROM_ZOOKEEPER);
         end("orders-import-0", "Failed", "/zookeeper/data contains no ZooKeeper data");
-        await("the condition", () -> condition("Ready").equals("False ImportFailed"));
+        awaitCondition("Ready", "False ImportFailed");
         assertTrue(
                 message("Ready")
                         .contains(
@@ -230,29 +199,20 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
         assertNull(job("orders-import"));
 
         client.pods().inNamespace(NAMESPACE).delete();
-        client.batch().v1().jobs().inNamespace(NAMESPACE).withName("orders-import-0").delete();
-        await("another try", () -> condition("Ready").equals("False Forming"));
+        object(Job.class, "orders-import-0").delete();
+        awaitCondition("Ready", "False Forming");
     }
 
     /// Kubernetes deletes the Jobs of a deleted Ensemble a little later than the Ensemble itself.
     @Test
     void jobOfADeletedEnsembleIsNotUsed() {
-        client.resource(
-                        new JobBuilder()
-                                .withNewMetadata()
-                                .withName("orders-import-0")
-                                .withNamespace(NAMESPACE)
-                                .addNewOwnerReference()
-                                .withKind("Ensemble")
-                                .withName(NAME)
-                                .withUid("earlier")
-                                .endOwnerReference()
-                                .endMetadata()
-                                .build())
-                .create();
+        store(
+                Job.class,
+                "orders-import-0",
+                "metadata: {ownerReferences: [{kind: Ensemble, name: orders, uid: earlier}]}");
         create(FROM_ZOOKEEPER);
         await("a wait", () -> message("Progressing").contains("belongs to a deleted Ensemble"));
-        client.batch().v1().jobs().inNamespace(NAMESPACE).withName("orders-import-0").delete();
+        object(Job.class, "orders-import-0").delete();
         await("its own Job", () -> message("Progressing").contains("Job orders-import-0;"));
         assertTrue(arguments(job("orders-import-0")).startsWith("inspect zookeeper"));
     }

@@ -1,8 +1,5 @@
 package dev.ensemble.operator.controller.migration;
 
-import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAME;
-import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAMESPACE;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -17,11 +14,9 @@ import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.LocalEnsembleRef;
 import dev.ensemble.operator.api.StatusCondition;
-import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.TestContext;
-import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
+import dev.ensemble.operator.controller.ensemble.MockApiServer;
 import dev.ensemble.operator.controller.ensemble.OperatorOnMockServer;
-import dev.ensemble.operator.controller.ensemble.SharedSerialization;
 import dev.ensemble.operator.kube.Migrations;
 import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
@@ -31,18 +26,16 @@ import dev.ensemble.operator.memberclient.MirrorStatus;
 import dev.ensemble.operator.resources.ZooCfg;
 
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.ServiceBuilder;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.net.URI;
 import java.time.Clock;
@@ -50,25 +43,15 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// Runs [MigrationReconciler] against a mock API server and a mirror that records each cutover.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-final class MigrationReconcilerTest {
+final class MigrationReconcilerTest extends MockApiServer {
     private static final Clock CLOCK =
             Clock.fixed(Instant.parse("2026-01-31T12:00:00Z"), ZoneOffset.UTC);
     private static final List<String> SERVERS = List.of("zk-0:2888:2181", "zk-1:2888:2181");
     private static final String MIGRATION = "from-zookeeper";
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
 
     private final FakeMirror mirror = new FakeMirror();
 
@@ -96,26 +79,16 @@ final class MigrationReconcilerTest {
     }
 
     private void createEnsemble(String spec) {
-        Ensemble ensemble = new Ensemble();
-        ensemble.getMetadata().setName(NAME);
-        ensemble.getMetadata().setNamespace(NAMESPACE);
-        ensemble.getMetadata().setUid("99");
-        ensemble.setSpec(OperatorOnMockServer.spec(spec));
-        ensemble.setStatus(
-                client.getKubernetesSerialization()
-                        .unmarshal("{\"ensembleId\": \"id\"}", EnsembleStatus.class));
-        client.resource(ensemble).create();
+        fixture.createResource(OperatorOnMockServer.spec(spec));
     }
 
     private void createMirror() {
         createEnsemble("bootstrap: {fromMigration: true}");
-        new EnsembleFixture(client).createPod(0);
+        fixture.createPod(0);
     }
 
     private void create(EnsembleMigrationSpec.From from) {
-        EnsembleMigration resource = new EnsembleMigration();
-        resource.getMetadata().setName(MIGRATION);
-        resource.getMetadata().setNamespace(NAMESPACE);
+        EnsembleMigration resource = named(new EnsembleMigration(), MIGRATION);
         resource.setSpec(new EnsembleMigrationSpec(new LocalEnsembleRef(NAME), from, null));
         client.resource(resource).create();
     }
@@ -125,10 +98,7 @@ final class MigrationReconcilerTest {
     }
 
     private EnsembleMigration migration() {
-        return client.resources(EnsembleMigration.class)
-                .inNamespace(NAMESPACE)
-                .withName(MIGRATION)
-                .require();
+        return object(EnsembleMigration.class, MIGRATION).require();
     }
 
     private void approve(@Nullable String plan) {
@@ -141,17 +111,11 @@ final class MigrationReconcilerTest {
     /// Reconciles once, then stores and returns the status.
     private EnsembleMigrationStatus reconcile() {
         var control =
-                new MigrationReconciler(
-                                Environment.of(
-                                        client, _ -> URI.create("http://127.0.0.1:1"), CLOCK),
-                                mirror,
-                                client)
+                new MigrationReconciler(fixture.environment(CLOCK), mirror, client)
                         .reconcile(migration(), TestContext.of(client, migration()));
         control.getResource()
                 .ifPresent(changed ->
-                        client.resources(EnsembleMigration.class)
-                                .inNamespace(NAMESPACE)
-                                .withName(MIGRATION)
+                        object(EnsembleMigration.class, MIGRATION)
                                 .editStatus(it -> {
                                     it.setStatus(changed.getStatus());
                                     return it;
@@ -206,7 +170,7 @@ final class MigrationReconcilerTest {
 
         mirror.answer = new MirrorClient.MirrorAnswer.NoMirror();
         assertEquals("Cutting", reconcile().phase());
-        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
+        fixture.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         EnsembleMigrationStatus moved = reconcile();
         assertEquals("Moved", moved.phase());
         assertEquals("True Moved", ready(moved));
@@ -214,17 +178,8 @@ final class MigrationReconcilerTest {
         assertFalse(migration().hasFinalizer(Migrations.FINALIZER));
         assertEquals(2, mirror.cuts.size());
         assertEquals(
-                List.of("MigrationPlanned", "MigrationApproved", "MigrationComplete"),
-                client.v1().events().inNamespace(NAMESPACE).list().getItems().stream()
-                        .map(Event::getReason)
-                        .sorted(
-                                Comparator.comparingInt(each ->
-                                        List.of(
-                                                        "MigrationPlanned",
-                                                        "MigrationApproved",
-                                                        "MigrationComplete")
-                                                .indexOf(each)))
-                        .toList());
+                List.of("MigrationApproved", "MigrationComplete", "MigrationPlanned"),
+                list(Event.class).stream().map(Event::getReason).sorted().toList());
     }
 
     /// Without a ZooKeeper quorum the mirror cannot know that it has everything.
@@ -268,15 +223,9 @@ final class MigrationReconcilerTest {
     void aCompleteMigrationIsNotInChargeAnyMore() {
         createWithServers();
         assertNotNull(Migrations.active(client, NAMESPACE, NAME));
-        client.resources(EnsembleMigration.class)
-                .inNamespace(NAMESPACE)
-                .withName(MIGRATION)
+        object(EnsembleMigration.class, MIGRATION)
                 .editStatus(it -> {
-                    it.setStatus(
-                            client.getKubernetesSerialization()
-                                    .unmarshal(
-                                            "{\"phase\": \"Moved\"}",
-                                            EnsembleMigrationStatus.class));
+                    it.setStatus(parse(EnsembleMigrationStatus.class, "phase: Moved"));
                     return it;
                 });
         assertNull(Migrations.active(client, NAMESPACE, NAME));
@@ -286,9 +235,9 @@ final class MigrationReconcilerTest {
     @Test
     void anEnsembleThatBeganEmptyHasNotTakenZooKeepersPlace() {
         planned();
-        client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).delete();
+        object(Ensemble.class, NAME).delete();
         createEnsemble("replicas: 3");
-        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
+        fixture.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         EnsembleMigrationStatus status = reconcile();
         assertEquals("Failed", status.phase());
         assertTrue(String.valueOf(status.message()).contains("has data of its own"));
@@ -327,16 +276,9 @@ final class MigrationReconcilerTest {
         mirror.answer = new MirrorClient.MirrorAnswer.Unknown("does not respond");
         assertTrue(String.valueOf(reconcile().message()).contains("does not respond"));
         mirror.answer = mirroring("equal", false);
-        new MigrationReconciler(
-                        Environment.of(client, _ -> URI.create("http://127.0.0.1:1"), CLOCK),
-                        mirror,
-                        client)
+        new MigrationReconciler(fixture.environment(CLOCK), mirror, client)
                 .reconcile(migration(), TestContext.of(client, migration()));
-        assertNull(
-                client.resources(EnsembleMigration.class)
-                        .inNamespace(NAMESPACE)
-                        .withName(MIGRATION)
-                        .get());
+        assertNull(object(EnsembleMigration.class, MIGRATION).get());
         assertEquals(List.of(), mirror.cuts);
     }
 
@@ -421,24 +363,14 @@ final class MigrationReconcilerTest {
                         null,
                         null));
         reconcile();
-        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
+        fixture.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         createMember(0, "10.0.0.1");
         createMember(1, "10.0.0.2");
         assertEquals("Moved", reconcile().phase());
         reconcile();
         assertEquals(List.of(), oldNames(), "there is no such Service");
 
-        client.resource(
-                        new ServiceBuilder()
-                                .withNewMetadata()
-                                .withName("zk")
-                                .withNamespace(NAMESPACE)
-                                .endMetadata()
-                                .withNewSpec()
-                                .withClusterIP("None")
-                                .endSpec()
-                                .build())
-                .create();
+        store(Service.class, "zk", "spec: {clusterIP: None}");
         runZooKeeperPods("zk-0");
         assertTrue(String.valueOf(reconcile().message()).contains("stop its servers"));
         assertEquals(List.of(), oldNames());
@@ -447,7 +379,7 @@ final class MigrationReconcilerTest {
         assertTrue(String.valueOf(reconcile().message()).contains("resolve to its members"));
         assertEquals(List.of("zk-0 10.0.0.1", "zk-1 10.0.0.2", "zk-2 10.0.0.1"), oldNames());
 
-        client.pods().inNamespace(NAMESPACE).withName(Labels.pod(NAME, 1)).delete();
+        object(Pod.class, Labels.pod(NAME, 1)).delete();
         createMember(1, "10.0.0.3");
         reconcile();
         assertEquals(List.of("zk-0 10.0.0.1", "zk-1 10.0.0.3", "zk-2 10.0.0.1"), oldNames());
@@ -462,17 +394,13 @@ final class MigrationReconcilerTest {
     void whyThePodDoesNotRunIsShown() {
         planned();
         mirror.answer = new MirrorClient.MirrorAnswer.Unknown("does not respond");
-        client.resources(Ensemble.class)
-                .inNamespace(NAMESPACE)
-                .withName(NAME)
+        object(Ensemble.class, NAME)
                 .editStatus(it -> {
                     it.setStatus(
-                            client.getKubernetesSerialization()
-                                    .unmarshal(
-                                            "conditions: [{type: Ready, status: 'False', reason:"
-                                                    + " CrashLooping, message: the password is"
-                                                    + " wrong}]",
-                                            EnsembleStatus.class));
+                            parse(
+                                    EnsembleStatus.class,
+                                    "conditions: [{type: Ready, status: 'False', reason:"
+                                            + " CrashLooping, message: the password is wrong}]"));
                     return it;
                 });
         assertEquals("orders-0 does not respond: the password is wrong", reconcile().message());
@@ -483,18 +411,10 @@ final class MigrationReconcilerTest {
         createMirror();
         create(new EnsembleMigrationSpec.From(null, "zookeeper", null));
         assertEquals("there is no StatefulSet zookeeper in this namespace", reconcile().message());
-        client.resource(
-                        new StatefulSetBuilder()
-                                .withNewMetadata()
-                                .withName("zookeeper")
-                                .withNamespace(NAMESPACE)
-                                .endMetadata()
-                                .withNewSpec()
-                                .withReplicas(2)
-                                .withServiceName("zookeeper-headless")
-                                .endSpec()
-                                .build())
-                .create();
+        store(
+                StatefulSet.class,
+                "zookeeper",
+                "spec: {replicas: 2, serviceName: zookeeper-headless}");
         List<String> servers =
                 List.of(
                         "zookeeper-0.zookeeper-headless.shop.svc:2888:2181",
@@ -512,7 +432,7 @@ final class MigrationReconcilerTest {
         EnsembleMigrationStatus begun = reconcile();
         assertEquals("Failed", begun.phase());
         assertNull(begun.servers(), "no mirror may start");
-        new EnsembleFixture(client).createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
+        fixture.createPvc(Labels.claim(NAME, 0), Labels.all(NAME));
         String formed = String.valueOf(reconcile().message());
         assertTrue(formed.contains("has data of its own"), formed);
     }

@@ -1,8 +1,5 @@
 package dev.ensemble.operator.controller.recovery;
 
-import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAME;
-import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAMESPACE;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,21 +9,18 @@ import dev.ensemble.operator.api.EnsembleRecovery;
 import dev.ensemble.operator.api.EnsembleRecoverySpec;
 import dev.ensemble.operator.api.EnsembleRecoveryStatus;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
+import dev.ensemble.operator.controller.ensemble.MockApiServer;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
-import dev.ensemble.operator.controller.ensemble.SharedSerialization;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.MemberStatus;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.net.URI;
 import java.time.Clock;
@@ -35,21 +29,12 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// Runs [RecoveryReconciler] against a mock API server, from the loss of the quorum to the recorded
 /// decision.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-final class RecoveryReconcilerTest {
+final class RecoveryReconcilerTest extends MockApiServer {
     private static final Clock CLOCK =
             Clock.fixed(Instant.parse("2026-01-31T12:00:00Z"), ZoneOffset.UTC);
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
 
     private String role = "looking";
     private boolean silent;
@@ -87,27 +72,20 @@ final class RecoveryReconcilerTest {
         return answers;
     }
 
-    @SuppressWarnings("NullAway.Init") // Set before each test.
-    private EnsembleFixture ensemble;
-
     @BeforeEach
     void createEnsemble() {
-        ensemble = new EnsembleFixture(client);
-        ensemble.create(3);
+        fixture.create(3);
     }
 
     private @Nullable EnsembleRecoveryStatus reconcile(
             @Nullable String approved, @Nullable EnsembleRecoveryStatus before) {
-        EnsembleRecovery resource = new EnsembleRecovery();
-        resource.getMetadata().setName("after-the-fire");
-        resource.getMetadata().setNamespace(NAMESPACE);
+        EnsembleRecovery resource = named(new EnsembleRecovery(), "after-the-fire");
         resource.getMetadata().setUid(uid);
         resource.setSpec(new EnsembleRecoverySpec(NAME, approved, null));
         resource.setStatus(before);
         var control =
                 new RecoveryReconciler(
-                                Environment.of(
-                                        client, _ -> URI.create("http://127.0.0.1:1"), CLOCK),
+                                fixture.environment(CLOCK),
                                 (ReadOnlyEnsembleClient) this::answers,
                                 EnsembleFixture.DEFAULTS)
                         .reconcile(resource, null);
@@ -120,13 +98,13 @@ final class RecoveryReconcilerTest {
     }
 
     private List<String> records() {
-        return ensemble.pvcAnnotations(Labels.RECOVERY);
+        return fixture.pvcAnnotations(Labels.RECOVERY);
     }
 
     /// The recovery restarts the survivor, whose deleted PVC would go with its pod.
     @Test
     void noPlanWhileTheLastCopyIsOnADeletedPvc() {
-        var pvc = client.persistentVolumeClaims().inNamespace(NAMESPACE).withName("data-orders-0");
+        var pvc = object(PersistentVolumeClaim.class, "data-orders-0");
         pvc.edit(it -> {
             it.addFinalizer("kubernetes.io/pvc-protection");
             return it;
@@ -228,7 +206,7 @@ final class RecoveryReconcilerTest {
     @Test
     void approvalExpiresWithTheNextRecovery() {
         String approved = reconcileToNewStatus(null, null).plan();
-        ensemble.annotatePvcs(Labels.RECOVERY, "20260131T110000Z.1234,1,0x400000007");
+        fixture.annotatePvcs(Labels.RECOVERY, "20260131T110000Z.1234,1,0x400000007");
         EnsembleRecoveryStatus withoutStatus = reconcileToNewStatus(approved, null);
         assertEquals("Planned", withoutStatus.phase());
         assertNull(withoutStatus.decision());

@@ -1,8 +1,5 @@
 package dev.ensemble.operator.controller.recovery;
 
-import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAME;
-import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAMESPACE;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -19,65 +16,46 @@ import dev.ensemble.operator.api.EnsembleRecoveryStatus;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
+import dev.ensemble.operator.controller.ensemble.MockApiServer;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
-import dev.ensemble.operator.controller.ensemble.SharedSerialization;
 import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.resources.jobs.RestoreJob;
 
-import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
-import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /// Restores a backup in place, against a mock API server. The test does the work of the ensemble's
 /// own reconciliation and of the Job, and lets the operator crash before any of its writes.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-final class RestoreInPlaceTest {
+final class RestoreInPlaceTest extends MockApiServer {
     private static final int SIZE = 3;
     private static final int PASSES = 60;
     private static final Clock CLOCK =
             Clock.offset(
                     Clock.systemUTC(),
                     Duration.ofHours(1)); // Later than the creation of the Ensemble.
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesMockServer server;
 
     private final EnsembleSpec.FromBackup source =
             new EnsembleSpec.FromBackup("backups", null, "daily/orders.ensemble");
@@ -104,26 +82,14 @@ final class RestoreInPlaceTest {
                 .build();
     }
 
-    @SuppressWarnings("NullAway.Init") // Set before each test.
-    private EnsembleFixture ensemble;
-
     @BeforeEach
     void createRunningEnsemble() {
-        ensemble = new EnsembleFixture(client);
-        ensemble.create(SIZE);
-        client.resource(
-                        new StatefulSetBuilder()
-                                .withNewMetadata()
-                                .withName(NAME)
-                                .withNamespace(NAMESPACE)
-                                .addToAnnotations(Labels.SIZE, "3")
-                                .endMetadata()
-                                .withNewSpec()
-                                .withReplicas(SIZE)
-                                .endSpec()
-                                .build())
-                .create();
-        ensemble.createPvc("backups", Map.of());
+        fixture.create(SIZE);
+        store(
+                StatefulSet.class,
+                NAME,
+                "{metadata: {annotations: {%s: '3'}}, spec: {replicas: 3}}".formatted(Labels.SIZE));
+        fixture.createPvc("backups", Map.of());
         client.getConfiguration().setRequestRetryBackoffLimit(0);
     }
 
@@ -153,9 +119,7 @@ final class RestoreInPlaceTest {
 
     /// Sets the node for which the scheduler created a PVC's volume.
     private void setSelectedNode(String pvc, String node) {
-        client.persistentVolumeClaims()
-                .inNamespace(NAMESPACE)
-                .withName(pvc)
+        object(PersistentVolumeClaim.class, pvc)
                 .edit(it ->
                         new PersistentVolumeClaimBuilder(it)
                                 .editMetadata()
@@ -168,12 +132,7 @@ final class RestoreInPlaceTest {
     private void forbidReadingVolumes() {
         for (String volume :
                 List.of("of-backups", "of-data-orders-0", "of-data-orders-1", "of-data-orders-2")) {
-            server.expect()
-                    .get()
-                    .withPath("/api/v1/persistentvolumes/" + volume)
-                    .andReturn(
-                            403, new StatusBuilder().withCode(403).withMessage("may not").build())
-                    .always();
+            forbid("/api/v1/persistentvolumes/" + volume);
         }
     }
 
@@ -182,15 +141,15 @@ final class RestoreInPlaceTest {
     }
 
     private boolean mayRun() {
-        return ensemble.pvcAnnotations(Labels.RESTORING).stream().allMatch(String::isEmpty);
+        return fixture.pvcAnnotations(Labels.RESTORING).stream().allMatch(String::isEmpty);
     }
 
     private int pods() {
-        return client.pods().inNamespace(NAMESPACE).list().getItems().size();
+        return list(Pod.class).size();
     }
 
     private @Nullable Job job() {
-        List<Job> jobs = client.batch().v1().jobs().inNamespace(NAMESPACE).list().getItems();
+        List<Job> jobs = list(Job.class);
         assertTrue(jobs.size() <= 1, jobs::toString);
         return jobs.isEmpty() ? null : jobs.getFirst();
     }
@@ -202,18 +161,13 @@ final class RestoreInPlaceTest {
     /// @param end the write before which the operator crashes, such as `status2` for the second
     ///   write of the status
     private void reconcile(String end) {
-        EnsembleRecovery resource = new EnsembleRecovery();
-        resource.getMetadata().setName("back-to-noon");
-        resource.getMetadata().setNamespace(NAMESPACE);
+        EnsembleRecovery resource = named(new EnsembleRecovery(), "back-to-noon");
         resource.getMetadata().setUid("1234");
         resource.setSpec(new EnsembleRecoverySpec(NAME, approved, source));
         resource.setStatus(status);
         var control =
                 new RecoveryReconciler(
-                                Environment.of(
-                                        client, _ -> URI.create("http://127.0.0.1:1"), CLOCK),
-                                members,
-                                EnsembleFixture.DEFAULTS)
+                                fixture.environment(CLOCK), members, EnsembleFixture.DEFAULTS)
                         .reconcile(resource, null);
         EnsembleRecoveryStatus next =
                 control.getResource().map(EnsembleRecovery::getStatus).orElse(null);
@@ -229,33 +183,33 @@ final class RestoreInPlaceTest {
     /// Does what [EnsembleReconciler] and the StatefulSet controller do after the annotations
     /// changed.
     private void runControllers() {
-        StatefulSet set = client.apps().statefulSets().inNamespace(NAMESPACE).withName(NAME).get();
+        StatefulSet set = object(StatefulSet.class, NAME).get();
         String recovery =
-                ensemble.pvcAnnotations(Labels.RECOVERY).stream().max(String::compareTo).orElse("");
+                fixture.pvcAnnotations(Labels.RECOVERY).stream().max(String::compareTo).orElse("");
         if (!mayRun()) {
             set.getSpec().setReplicas(0);
             client.pods().inNamespace(NAMESPACE).delete();
         } else if (set.getSpec().getReplicas() == 0) {
             set.getSpec().setReplicas(SIZE);
             set.getMetadata().getAnnotations().put(Labels.RECOVERY, recovery);
-            IntStream.range(0, SIZE).forEach(ensemble::createPod);
+            IntStream.range(0, SIZE).forEach(fixture::createPod);
             startedWith.add(recovery);
         }
         client.resource(set).update();
-        Ensemble resource =
-                client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).get();
+        Ensemble resource = object(Ensemble.class, NAME).get();
         resource.setStatus(
-                client.getKubernetesSerialization()
-                        .convertValue(
-                                Map.of(
-                                        "conditions",
-                                        List.of(
-                                                new ConditionBuilder()
-                                                        .withType("Ready")
-                                                        .withStatus(pods() > 0 ? "True" : "False")
-                                                        .build())),
-                                EnsembleStatus.class));
+                parse(
+                        EnsembleStatus.class,
+                        "conditions: [{type: Ready, status: '%s'}]"
+                                .formatted(pods() > 0 ? "True" : "False")));
         client.resource(resource).update();
+    }
+
+    private void approveAndStopMembers() {
+        approved = status().plan();
+        reconcile();
+        reconcile();
+        runControllers();
     }
 
     /// Finishes the Job if it is running.
@@ -281,7 +235,7 @@ final class RestoreInPlaceTest {
             assertFalse(mayRun());
         }
         String decision = status == null ? null : status.decision();
-        for (String each : ensemble.pvcAnnotations(Labels.RECOVERY)) {
+        for (String each : fixture.pvcAnnotations(Labels.RECOVERY)) {
             assertTrue(each.isEmpty() || (done && each.equals(decision)), each);
         }
     }
@@ -346,15 +300,13 @@ final class RestoreInPlaceTest {
         assertEquals(SIZE, pods());
         assertEquals(
                 List.of(decision, decision, decision),
-                ensemble.pvcAnnotations(Labels.RECOVERY),
+                fixture.pvcAnnotations(Labels.RECOVERY),
                 "on every volume");
     }
 
     @Test
     void planDescribesTheBackup() {
-        EnsembleBackup backup = new EnsembleBackup();
-        backup.getMetadata().setName("orders");
-        backup.getMetadata().setNamespace(NAMESPACE);
+        EnsembleBackup backup = named(new EnsembleBackup(), "orders");
         backup.setSpec(
                 new EnsembleBackupSpec(
                         NAME,
@@ -377,7 +329,7 @@ final class RestoreInPlaceTest {
                         true));
         client.resource(backup).create();
         reconcile();
-        String message = String.valueOf(status().message());
+        String message = message();
         assertTrue(
                 message.contains(
                         "which holds ensemble id up to 0x300000005, as of 2026-01-31T11:59:00Z"),
@@ -395,10 +347,7 @@ final class RestoreInPlaceTest {
     @Test
     void restoreWaitsForRunningObservers() {
         reconcile();
-        approved = status().plan();
-        reconcile();
-        reconcile();
-        runControllers();
+        approveAndStopMembers();
         Pod observer =
                 new PodBuilder()
                         .withNewMetadata()
@@ -419,10 +368,7 @@ final class RestoreInPlaceTest {
     @Test
     void restoredDataBeginsAfterEveryEarlierEpoch() {
         reconcile();
-        approved = status().plan();
-        reconcile();
-        reconcile();
-        runControllers();
+        approveAndStopMembers();
         reconcile();
         Job job = Objects.requireNonNull(job());
         String decision = Objects.requireNonNull(status().decision());
@@ -469,7 +415,7 @@ final class RestoreInPlaceTest {
                         .filter(each -> each.getName().equals("data"))
                         .map(each -> each.getPersistentVolumeClaim().getClaimName())
                         .toList());
-        assertEquals(decision, ensemble.pvcAnnotations(Labels.RESTORING).getFirst());
+        assertEquals(decision, fixture.pvcAnnotations(Labels.RESTORING).getFirst());
     }
 
     @Test
@@ -506,7 +452,7 @@ final class RestoreInPlaceTest {
 
     @Test
     void noPlanWithoutTheBackupPvc() {
-        client.persistentVolumeClaims().inNamespace(NAMESPACE).withName("backups").delete();
+        object(PersistentVolumeClaim.class, "backups").delete();
         reconcile();
         assertEquals("NotPossible", status().phase());
         assertTrue(message().contains("no PersistentVolumeClaim backups"), this::message);
@@ -534,10 +480,7 @@ final class RestoreInPlaceTest {
         assertTrue(
                 message().contains("on the volume of orders-0, and"),
                 () -> "a hint is no reason to refuse: " + message());
-        approved = status().plan();
-        reconcile();
-        reconcile();
-        runControllers();
+        approveAndStopMembers();
         reconcile();
         client.resource(
                         new PodBuilder()
@@ -571,19 +514,15 @@ final class RestoreInPlaceTest {
     @Test
     void failedJobChangesNothingElse() {
         reconcile();
-        approved = status().plan();
-        reconcile();
-        reconcile();
-        runControllers();
+        approveAndStopMembers();
         reconcile();
         jobEnds("Failed");
         reconcile();
         assertTrue(
-                String.valueOf(status().message())
-                        .contains("the restore of the backup failed: Job"),
+                message().contains("the restore of the backup failed: Job"),
                 () -> status().toString());
         assertFalse(mayRun());
-        assertEquals(List.of("", "", ""), ensemble.pvcAnnotations(Labels.RECOVERY));
+        assertEquals(List.of("", "", ""), fixture.pvcAnnotations(Labels.RECOVERY));
         client.resource(Objects.requireNonNull(job())).delete();
         reconcile();
         assertNotNull(job(), "to retry the restore");
@@ -596,18 +535,16 @@ final class RestoreInPlaceTest {
         approved = status().plan();
         reconcile();
         assertNotNull(status().decision());
-        ensemble.annotatePvcs(Labels.RECOVERY, "29990101T000000Z.9,2,0x1");
+        fixture.annotatePvcs(Labels.RECOVERY, "29990101T000000Z.9,2,0x1");
         reconcile();
-        assertTrue(
-                String.valueOf(status().message()).contains("the later recovery"),
-                () -> status().toString());
+        assertTrue(message().contains("the later recovery"), () -> status().toString());
         assertTrue(mayRun());
         assertNull(job());
     }
 
     @Test
     void onlyOneRestoreRunsAtATime() {
-        ensemble.annotatePvcs(Labels.RESTORING, "20260101T000000Z.9,1,0x0");
+        fixture.annotatePvcs(Labels.RESTORING, "20260101T000000Z.9,1,0x0");
         reconcile();
         assertEquals("NotPossible", status().phase());
         assertNull(status().plan());

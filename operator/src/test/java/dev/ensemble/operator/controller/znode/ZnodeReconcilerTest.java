@@ -1,8 +1,5 @@
 package dev.ensemble.operator.controller.znode;
 
-import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAME;
-import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAMESPACE;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,19 +10,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleSpec;
-import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.EnsembleZnode;
 import dev.ensemble.operator.api.EnsembleZnodeSpec;
 import dev.ensemble.operator.api.EnsembleZnodeStatus;
-import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.StatusCondition;
-import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.ManualClock;
 import dev.ensemble.operator.controller.TestContext;
-import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
+import dev.ensemble.operator.controller.ensemble.MockApiServer;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
-import dev.ensemble.operator.controller.ensemble.SharedSerialization;
 import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
@@ -36,18 +29,13 @@ import dev.ensemble.operator.resources.ZnodeSecret;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
-import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
-import io.fabric8.kubernetes.api.model.StatusBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
-import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
+import io.fabric8.kubernetes.client.dsl.Resource;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.net.URI;
 import java.time.Duration;
@@ -58,23 +46,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /// Runs [ZnodeReconciler] against a mock API server and members that record their requests.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-final class ZnodeReconcilerTest {
+final class ZnodeReconcilerTest extends MockApiServer {
     private static final String TEAM = "search";
     private static final String SECRET = "solr-znode";
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesMockServer server;
 
     private final FakeLeader leader = new FakeLeader();
     private final ManualClock clock = new ManualClock(Instant.parse("2026-01-31T12:00:00Z"));
@@ -151,21 +127,13 @@ final class ZnodeReconcilerTest {
     ///
     /// @param znodes value of `spec.znodes` as JSON
     private void createEnsemble(String znodes) {
-        new EnsembleFixture(client).create(3);
+        fixture.create(3);
         replaceEnsemble(znodes);
     }
 
     private void replaceEnsemble(String znodes) {
-        var json = client.getKubernetesSerialization();
-        Ensemble ensemble =
-                client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).require();
-        client.resource(ensemble).delete();
-        ensemble.getMetadata().setResourceVersion(null);
-        ensemble.setSpec(
-                json.unmarshal(
-                        "{\"replicas\": 3, \"znodes\": " + znodes + "}", EnsembleSpec.class));
-        ensemble.setStatus(json.unmarshal("{\"ensembleId\": \"id\"}", EnsembleStatus.class));
-        client.resource(ensemble).create();
+        object(Ensemble.class, NAME).delete();
+        fixture.createResource(parse(EnsembleSpec.class, "{replicas: 3, znodes: " + znodes + "}"));
     }
 
     private EnsembleZnode create(String spec) {
@@ -178,6 +146,13 @@ final class ZnodeReconcilerTest {
         return client.resource(resource).create();
     }
 
+    /// Creates an ensemble that admits all namespaces, and a resource that gets its znode.
+    private void provide(String spec) {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create(spec);
+        assertEquals("Provided", reconcile());
+    }
+
     private EnsembleZnodeSpec spec(String more) {
         return client.getKubernetesSerialization()
                 .unmarshal(
@@ -186,8 +161,12 @@ final class ZnodeReconcilerTest {
                         EnsembleZnodeSpec.class);
     }
 
+    private Resource<EnsembleZnode> znode() {
+        return client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr");
+    }
+
     private EnsembleZnode stored() {
-        return client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").require();
+        return znode().require();
     }
 
     /// Returns the reason in the status after one reconciliation.
@@ -197,11 +176,7 @@ final class ZnodeReconcilerTest {
 
     private String reconcile(EnsembleZnode resource) {
         if (reconciler == null) {
-            reconciler =
-                    new ZnodeReconciler(
-                            Environment.of(client, ZnodeReconcilerTest::address, clock),
-                            leader,
-                            leader);
+            reconciler = new ZnodeReconciler(fixture.environment(clock), leader, leader);
         }
         EnsembleZnodeStatus status =
                 reconciler
@@ -209,19 +184,11 @@ final class ZnodeReconcilerTest {
                         .getResource()
                         .map(EnsembleZnode::getStatus)
                         .orElse(resource.getStatus());
-        client.resources(EnsembleZnode.class)
-                .inNamespace(TEAM)
-                .withName("solr")
-                .editStatus(latest -> {
-                    latest.setStatus(status);
-                    return latest;
-                });
+        znode().editStatus(latest -> {
+            latest.setStatus(status);
+            return latest;
+        });
         return status == null ? "" : condition(status, "Ready").reason();
-    }
-
-    private static URI address(Pod pod) {
-        int myid = 1 + Labels.podOrdinal(NAME, pod.getMetadata().getName());
-        return URI.create("http://127.0.0.1:" + myid);
     }
 
     private List<String> lastDigests() {
@@ -306,9 +273,7 @@ final class ZnodeReconcilerTest {
     /// The new password is valid before it is in the Secret, and the old one for some time after.
     @Test
     void thePasswordIsReplacedWithoutAnOutage() {
-        createEnsemble("{\"namespaceSelector\": {}}");
-        create(", \"overlap\": \"1h\"");
-        assertEquals("Provided", reconcile());
+        provide(", \"overlap\": \"1h\"");
         String first = secret().get("password");
         clock.advance(Duration.ofDays(9));
         assertEquals("Provided", reconcile());
@@ -368,9 +333,7 @@ final class ZnodeReconcilerTest {
     /// Velero restores objects without their owners.
     @Test
     void orphanedSecretIsAdoptedWithItsPassword() {
-        createEnsemble("{\"namespaceSelector\": {}}");
-        create("");
-        assertEquals("Provided", reconcile());
+        provide("");
         String password = secret().get("password");
         var stored = client.secrets().inNamespace(TEAM).withName(SECRET);
         stored.edit(it -> {
@@ -384,18 +347,14 @@ final class ZnodeReconcilerTest {
 
     @Test
     void changeOfTheEnsembleTakesEffectAtOnce() {
-        createEnsemble("{\"namespaceSelector\": {}}");
-        create("");
-        assertEquals("Provided", reconcile());
+        provide("");
         replaceEnsemble("{}");
         assertEquals("AccessRevoked", reconcile());
     }
 
     @Test
     void dataIsDeletedOnlyWhereTheSpecSaysSo() {
-        createEnsemble("{\"namespaceSelector\": {}}");
-        create(", \"reclaimPolicy\": \"Delete\"");
-        assertEquals("Provided", reconcile());
+        provide(", \"reclaimPolicy\": \"Delete\"");
         assertEquals(List.of(ZnodeReconciler.FINALIZER), stored().getFinalizers());
         client.resource(stored()).delete();
         leader.leads = false;
@@ -409,14 +368,12 @@ final class ZnodeReconcilerTest {
         assertEquals(
                 List.of("/search/solr of search/solr", "/search/solr of search/solr"),
                 leader.deletions);
-        assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
+        assertNull(znode().get());
     }
 
     @Test
     void revokedTenantCannotDeleteItsData() {
-        createEnsemble("{\"namespaceSelector\": {}}");
-        create(", \"reclaimPolicy\": \"Delete\"");
-        assertEquals("Provided", reconcile());
+        provide(", \"reclaimPolicy\": \"Delete\"");
         replaceEnsemble("{\"namespaceSelector\": {}, \"revoked\": [{\"namespace\": \"search\"}]}");
         assertDeletionKeepsTheData();
         assertEquals(List.of("search.solr:revoked"), lastDigests());
@@ -432,29 +389,22 @@ final class ZnodeReconcilerTest {
     private void assertDeletionKeepsTheData() {
         client.resource(stored()).delete();
         Objects.requireNonNull(reconciler).reconcile(stored(), TestContext.of(client, stored()));
-        assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
+        assertNull(znode().get());
         assertEquals(List.of(), leader.deletions);
     }
 
     @Test
     void deletionDoesNotWaitForAnEnsembleThatIsGone() {
-        createEnsemble("{\"namespaceSelector\": {}}");
-        create(", \"reclaimPolicy\": \"Delete\"");
-        assertEquals("Provided", reconcile());
+        provide(", \"reclaimPolicy\": \"Delete\"");
         client.resources(Ensemble.class).inNamespace(NAMESPACE).delete();
-        client.resource(stored()).delete();
-        Objects.requireNonNull(reconciler).reconcile(stored(), TestContext.of(client, stored()));
-        assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
-        assertEquals(List.of(), leader.deletions);
+        assertDeletionKeepsTheData();
     }
 
     /// The ensemble will never have a leader again, so a user changes the policy of the deleted
     /// resource.
     @Test
     void theWaitEndsWhenThePolicyIsChanged() {
-        createEnsemble("{\"namespaceSelector\": {}}");
-        create(", \"reclaimPolicy\": \"Delete\"");
-        assertEquals("Provided", reconcile());
+        provide(", \"reclaimPolicy\": \"Delete\"");
         client.resource(stored()).delete();
         leader.leads = false;
         assertEquals("Deleting", reconcile());
@@ -463,21 +413,13 @@ final class ZnodeReconcilerTest {
         changed.setSpec(spec(""));
         Objects.requireNonNull(reconciler)
                 .reconcile(client.resource(changed).update(), TestContext.of(client, stored()));
-        assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
+        assertNull(znode().get());
         assertEquals(List.of(), leader.deletions);
         assertEquals(
                 List.of(),
                 client.v1().events().inNamespace(TEAM).list().getItems().stream()
                         .map(Event::getReason)
                         .toList());
-    }
-
-    private void forbid(String path) {
-        server.expect()
-                .get()
-                .withPath(path)
-                .andReturn(403, new StatusBuilder().withCode(403).build())
-                .always();
     }
 
     /// Returns the reason after the next full check.
@@ -488,9 +430,7 @@ final class ZnodeReconcilerTest {
 
     @Test
     void accessEndsWithTheAdmissionAndReturnsWithIt() {
-        createEnsemble("{\"namespaceSelector\": {}}");
-        create("");
-        assertEquals("Provided", reconcile());
+        provide("");
         List<String> valid = lastDigests();
         replaceEnsemble("{}");
         leader.answer = new ZnodeClient.ZnodeAnswer.Unfinished();
@@ -535,9 +475,7 @@ final class ZnodeReconcilerTest {
 
     @Test
     void newMaximumBindsAnExistingZnode() {
-        createEnsemble("{\"namespaceSelector\": {}}");
-        create(", \"quota\": {\"znodes\": 100}");
-        assertEquals("Provided", reconcile());
+        provide(", \"quota\": {\"znodes\": 100}");
         replaceEnsemble(
                 "{\"namespaceSelector\": {}, \"maxQuota\": {\"znodes\": 10, \"data\": \"1Ki\"}}");
         assertEquals("Provided", reconcileLater());
@@ -679,13 +617,9 @@ final class ZnodeReconcilerTest {
 
     /// Returns the time until the next pass.
     private Duration enforcePolicy() {
-        Ensemble ensemble =
-                client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).require();
+        Ensemble ensemble = object(Ensemble.class, NAME).require();
         return Duration.ofMillis(
-                new TenantPolicyReconciler(
-                                Environment.of(client, ZnodeReconcilerTest::address, clock),
-                                leader,
-                                leader)
+                new TenantPolicyReconciler(fixture.environment(clock), leader, leader)
                         .reconcile(ensemble, TestContext.of(client, ensemble))
                         .getScheduleDelay()
                         .orElseThrow());
@@ -693,9 +627,7 @@ final class ZnodeReconcilerTest {
 
     @Test
     void secretKeepsWhatOtherToolsAdded() {
-        createEnsemble("{\"namespaceSelector\": {}}");
-        create("");
-        assertEquals("Provided", reconcile());
+        provide("");
         var secret = client.secrets().inNamespace(TEAM).withName(SECRET);
         secret.edit(it ->
                 new SecretBuilder(it)
@@ -723,8 +655,6 @@ final class ZnodeReconcilerTest {
         create(", \"reclaimPolicy\": \"Delete\"");
         forbid("/apis/ensemble.dev/v1alpha1/namespaces/%s/ensembles/%s".formatted(NAMESPACE, NAME));
         assertEquals("EnsembleMissing", reconcile());
-        client.resource(stored()).delete();
-        Objects.requireNonNull(reconciler).reconcile(stored(), TestContext.of(client, stored()));
-        assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
+        assertDeletionKeepsTheData();
     }
 }
