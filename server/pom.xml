@@ -70,6 +70,13 @@
       <version>${snappy.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- ZooKeeper's command line needs this. Tests run it, and set quotas with its classes. -->
+    <dependency>
+      <groupId>commons-cli</groupId>
+      <artifactId>commons-cli</artifactId>
+      <version>1.5.0</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Annotations in ZooKeeper's class files, which javac warns about when it cannot find them. -->
     <dependency>
       <groupId>com.github.spotbugs</groupId>

@@ -103,13 +103,6 @@
       <version>6.0.0</version>
       <scope>test</scope>
     </dependency>
-    <!-- ZooKeeper's command line, which ours is compared with, parses its options with this. -->
-    <dependency>
-      <groupId>commons-cli</groupId>
-      <artifactId>commons-cli</artifactId>
-      <version>1.5.0</version>
-      <scope>test</scope>
-    </dependency>
     <!-- A Kerberos KDC that runs in the JVM of a test. -->
     <dependency>
       <groupId>org.apache.kerby</groupId>
