@@ -174,7 +174,9 @@ public abstract class LocalEnsemble implements AutoCloseable {
     /// Kills all servers and their child processes. They can be started again.
     public final synchronized void killAll() {
         for (Process process : processes.values()) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            if (process.isAlive()) { // Another process may have the pid of a dead one.
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+            }
         }
         kill(processes.keySet().toArray(Integer[]::new));
     }

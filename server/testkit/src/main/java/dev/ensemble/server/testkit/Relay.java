@@ -13,11 +13,13 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /// A TCP relay. A [Router] chooses the server for each connection, and a [Line] for each direction,
 /// which may delay, change or hold back the bytes. When either side closes, the relay delivers what
-/// that side has sent and closes both sockets. Thread-safe.
+/// that side has sent and closes both sockets. If both lines are [Line#DIRECT], it passes on a
+/// half-close instead, as a network does. Thread-safe.
 public final class Relay implements Closeable {
     private static final int DIRECT_BYTES = 16 << 10;
     private static final int DELAYED_BYTES = 64 << 10;
@@ -108,14 +110,18 @@ public final class Relay implements Closeable {
             Route route = router.route(client);
             Socket server = route.server();
             open.add(server);
-            threads.newThread(() -> forward(server, client, route.toClient())).start();
-            forward(client, server, route.toServer());
+            boolean isDirect =
+                    route.toServer().equals(Line.DIRECT) && route.toClient().equals(Line.DIRECT);
+            var mayHalfClose = new AtomicBoolean(isDirect);
+            threads.newThread(() -> forward(server, client, route.toClient(), mayHalfClose))
+                    .start();
+            forward(client, server, route.toServer(), mayHalfClose);
         } catch (IOException | InterruptedException _) {
             disconnect(client);
         }
     }
 
-    private void forward(Socket from, Socket to, Line line) {
+    private void forward(Socket from, Socket to, Line line, AtomicBoolean mayHalfClose) {
         try {
             to.setTcpNoDelay(true);
             if (line instanceof DelayedLine delayed) {
@@ -123,12 +129,15 @@ public final class Relay implements Closeable {
             } else {
                 copy(from, to.getOutputStream(), line);
             }
+            if (mayHalfClose.getAndSet(false)) {
+                to.shutdownOutput();
+                return; // The other direction closes both sockets.
+            }
         } catch (IOException | InterruptedException _) {
             // One side or the line has closed the connection.
-        } finally {
-            disconnect(from);
-            disconnect(to);
         }
+        disconnect(from);
+        disconnect(to);
     }
 
     private static void copy(Socket from, OutputStream out, Line line)
