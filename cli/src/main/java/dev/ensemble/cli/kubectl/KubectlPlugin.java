@@ -94,7 +94,7 @@ public final class KubectlPlugin implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "Missing command: status, why, top, locks, du, history, diff, undo, logs, report,"
-                        + " console, cli, restart, transfer-leader, backup or recover");
+                        + " console, cli, restart, rebalance, transfer-leader, backup or recover");
     }
 
     enum Format {

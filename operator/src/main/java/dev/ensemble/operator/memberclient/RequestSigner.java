@@ -92,18 +92,18 @@ public final class RequestSigner {
 
     /// Returns the token for one request.
     String token(Audience audience, String method, String path, String body) {
-        Map<String, Object> pvcs = new LinkedHashMap<>();
-        pvcs.put("aud", audience.ensembleId());
-        pvcs.put("domain", audience.domain());
-        pvcs.put("method", method);
-        pvcs.put("path", path);
-        pvcs.put("sha256", sha256(body));
-        pvcs.put("exp", clock.instant().getEpochSecond() + TOKEN_LIFE_SECONDS);
+        Map<String, Object> claims = new LinkedHashMap<>();
+        claims.put("aud", audience.ensembleId());
+        claims.put("domain", audience.domain());
+        claims.put("method", method);
+        claims.put("path", path);
+        claims.put("sha256", sha256(body));
+        claims.put("exp", clock.instant().getEpochSecond() + TOKEN_LIFE_SECONDS);
         try {
             String signed =
                     base64("{\"alg\":\"EdDSA\"}".getBytes(UTF_8))
                             + "."
-                            + base64(JSON.writeValueAsBytes(pvcs));
+                            + base64(JSON.writeValueAsBytes(claims));
             return signed + "." + base64(sign(signed.getBytes(US_ASCII)));
         } catch (JsonProcessingException e) {
             throw new AssertionError("texts and numbers are always JSON", e);

@@ -130,14 +130,14 @@ final class SignedRequestsTest {
     @Test
     void registersAndDeletesTenants() throws Exception {
         answer = "{\"done\": true}";
-        var pvc =
+        var request =
                 new TenantRequest(
                         "/a/b",
                         "a/b",
                         Map.of("digests", List.of("a.b:hash")),
                         true,
                         Map.of("znodes", 9L));
-        assertEquals(new ZnodeAnswer.Done(), client.registerTenant(root(), AUDIENCE, pvc));
+        assertEquals(new ZnodeAnswer.Done(), client.registerTenant(root(), AUDIENCE, request));
         assertEquals("/v1/znodes", path);
         assertEquals(
                 JSON.readTree(
@@ -186,8 +186,9 @@ final class SignedRequestsTest {
         assertEquals(List.of(), client.listTenants(root(), AUDIENCE));
         code = 400;
         answer = "{\"reason\": \"watches is not known; valid are [path, owner]\"}";
-        var pvc = new TenantRequest("/a", "a/b", Map.of(), false, tenant.limits());
-        assertEquals(new ZnodeAnswer.Unsupported(), client.registerTenant(root(), AUDIENCE, pvc));
+        var request = new TenantRequest("/a", "a/b", Map.of(), false, tenant.limits());
+        assertEquals(
+                new ZnodeAnswer.Unsupported(), client.registerTenant(root(), AUDIENCE, request));
     }
 
     @Test
@@ -216,17 +217,17 @@ final class SignedRequestsTest {
         String[] parts = token.substring("Bearer ".length()).split("\\.", -1);
         assertEquals(3, parts.length);
         assertEquals("{\"alg\":\"EdDSA\"}", text(parts[0]));
-        JsonNode pvcs = JSON.readTree(text(parts[1]));
-        assertEquals("id", pvcs.path("aud").asText());
-        assertEquals("orders-peers.shop.svc", pvcs.path("domain").asText());
-        assertEquals("POST", pvcs.path("method").asText());
-        assertEquals("/v1/members", pvcs.path("path").asText());
+        JsonNode claims = JSON.readTree(text(parts[1]));
+        assertEquals("id", claims.path("aud").asText());
+        assertEquals("orders-peers.shop.svc", claims.path("domain").asText());
+        assertEquals("POST", claims.path("method").asText());
+        assertEquals("/v1/members", claims.path("path").asText());
         assertEquals(
                 HexFormat.of()
                         .formatHex(
                                 MessageDigest.getInstance("SHA-256").digest(body.getBytes(UTF_8))),
-                pvcs.path("sha256").asText());
-        long life = pvcs.path("exp").asLong() - NOW.getEpochSecond();
+                claims.path("sha256").asText());
+        long life = claims.path("exp").asLong() - NOW.getEpochSecond();
         assertTrue(life > 0 && life <= 60, "lives " + life);
         Signature verifier = Signature.getInstance("Ed25519");
         verifier.initVerify(
