@@ -43,7 +43,8 @@ public final class Clients implements AutoCloseable {
     ///
     /// @param sessionMillis session timeout
     /// @param trusted PEM file with the trusted CAs, read for each connection; null for plaintext
-    public record Options(int sessionMillis, @Nullable Path trusted) {
+    /// @param pauseMillis pause of a client between two writes
+    public record Options(int sessionMillis, @Nullable Path trusted, int count, int pauseMillis) {
         /// Plaintext with the default session timeout.
         public static final Options PLAIN = new Options(SESSION_MILLIS, null);
 
@@ -51,6 +52,10 @@ public final class Clients implements AutoCloseable {
         /// without closing connections. A ZooKeeper client gives up its session after four thirds
         /// of the timeout without a server.
         public static final Options LONG_SESSIONS = new Options(LONG_SESSION_MILLIS, null);
+
+        public Options(int sessionMillis, @Nullable Path trusted) {
+            this(sessionMillis, trusted, COUNT, PAUSE_MILLIS);
+        }
     }
 
     Clients(
@@ -76,9 +81,9 @@ public final class Clients implements AutoCloseable {
                         List.of(
                                 servers,
                                 "/fleet-" + id,
-                                Integer.toString(COUNT),
+                                Integer.toString(how.count()),
                                 Integer.toString(how.sessionMillis()),
-                                Integer.toString(PAUSE_MILLIS)));
+                                Integer.toString(how.pauseMillis())));
         if (trusted != null) {
             cluster.requireLocalFiles();
             arguments.add(trusted.toString());
@@ -94,7 +99,7 @@ public final class Clients implements AutoCloseable {
                 });
         report.say(
                 "%d clients write, watch and hold an ephemeral each%s"
-                        .formatted(COUNT, trusted == null ? "" : ", by TLS"));
+                        .formatted(how.count(), trusted == null ? "" : ", by TLS"));
     }
 
     /// Returns the number of acknowledged writes so far.

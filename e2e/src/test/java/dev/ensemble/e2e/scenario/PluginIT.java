@@ -63,7 +63,8 @@ class PluginIT {
                         condition.toString());
             }
             Set<String> expected = documented();
-            expected.remove("BackupCurrent"); // This condition exists only with a backup schedule.
+            // These exist only with a backup schedule, and with rebalanceClients.
+            expected.removeAll(Set.of("BackupCurrent", "ClientsBalanced"));
             assertEquals(expected, types, "conditions");
             says(
                     story.kubectl("describe", "ens", ensemble.name()),
