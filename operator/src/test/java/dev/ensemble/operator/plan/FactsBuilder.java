@@ -127,11 +127,6 @@ public final class FactsBuilder {
         return this;
     }
 
-    FactsBuilder observersSize(int number) {
-        observersSize = number;
-        return this;
-    }
-
     /// Takes an observer out of the configuration; it is then not ready.
     public FactsBuilder joiningObserver(int myid, boolean level) {
         configured.remove(myid);

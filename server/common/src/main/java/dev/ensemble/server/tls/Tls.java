@@ -60,7 +60,6 @@ public final class Tls {
 
     private final TlsSettings settings;
     private final AtomicInteger handshakes = new AtomicInteger();
-    private final AtomicLong failedHandshakes = new AtomicLong();
     private final AtomicLong rejectedHandshakes = new AtomicLong();
     private volatile Loaded loaded;
     private volatile @Nullable String reloadError;
@@ -120,10 +119,6 @@ public final class Tls {
         return handshakes.get();
     }
 
-    public long failedHandshakes() {
-        return failedHandshakes.get();
-    }
-
     /// Returns the number of connections that were closed since too many handshakes were in
     /// progress.
     public long rejectedHandshakes() {
@@ -164,14 +159,7 @@ public final class Tls {
         channel.closeFuture().addListener(_ -> over.run());
         SslHandler handler = new MeteredSslHandler(context.newEngine(channel.alloc()), HANDSHAKES);
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
-        var _ =
-                handler.handshakeFuture()
-                        .addListener(done -> {
-                            over.run();
-                            if (!done.isSuccess()) {
-                                failedHandshakes.incrementAndGet();
-                            }
-                        });
+        var _ = handler.handshakeFuture().addListener(_ -> over.run());
         return handler;
     }
 

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /// Starts one member with all its parts, and stops it again.
 ///
@@ -134,13 +133,6 @@ public final class ServerNode implements AutoCloseable {
         } finally {
             ended.complete(ExitCode.UNEXPECTED_ERROR);
         }
-    }
-
-    /// Takes this member out of service without failing any request.
-    ///
-    /// @return completes when all clients have disconnected
-    public CompletionStage<?> drain() {
-        return shutdown.drain();
     }
 
     /// Stops the member. It first writes a checkpoint while still serving. Then it replies to

@@ -241,11 +241,6 @@ public final class TxnLog implements Closeable {
         return end;
     }
 
-    /// Returns the highest zxid that the log reports as committed; 0 if there is none.
-    public long committed() {
-        return committed;
-    }
-
     public int segmentCount() {
         return segments.size();
     }
