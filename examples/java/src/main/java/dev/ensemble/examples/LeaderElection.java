@@ -1,4 +1,4 @@
-package src.main.java.dev.ensemble.examples;
+package dev.ensemble.examples;
 
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;

@@ -1,4 +1,4 @@
-package src.main.java.dev.ensemble.examples;
+package dev.ensemble.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
