@@ -54,7 +54,9 @@ class RebalanceIT {
 
     private static List<Integer> sessions(Scenario story) throws IOException {
         String report = story.plugin("rebalance", "orders", "--dry-run", "-o", "json");
-        JsonNode members = new ObjectMapper().readTree(report).path("members");
+        // The first call builds the plugin, and says so before the report.
+        String json = report.substring(report.indexOf('{'));
+        JsonNode members = new ObjectMapper().readTree(json).path("members");
         return members.valueStream().map(member -> member.path("sessions").asInt()).toList();
     }
 }
