@@ -122,6 +122,7 @@ public final class Relay implements Closeable {
     }
 
     private void forward(Socket from, Socket to, Line line, AtomicBoolean mayHalfClose) {
+        boolean isHalfClosed = false;
         try {
             to.setTcpNoDelay(true);
             if (line instanceof DelayedLine delayed) {
@@ -131,13 +132,16 @@ public final class Relay implements Closeable {
             }
             if (mayHalfClose.getAndSet(false)) {
                 to.shutdownOutput();
-                return; // The other direction closes both sockets.
+                isHalfClosed = true; // The other direction closes both sockets.
             }
         } catch (IOException | InterruptedException _) {
             // One side or the line has closed the connection.
+        } finally {
+            if (!isHalfClosed) {
+                disconnect(from);
+                disconnect(to);
+            }
         }
-        disconnect(from);
-        disconnect(to);
     }
 
     private static void copy(Socket from, OutputStream out, Line line)
